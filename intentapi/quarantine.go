@@ -9,7 +9,6 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
-	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/admission"
 )
@@ -88,8 +87,7 @@ func releaseCluster(r *request) (*rest.Response, error) {
 // quarantineGaps returns a sentence for each way in which a quarantined cluster may still have an effect.
 func quarantineGaps(set *state.Set, record *intent.Object) []string {
 	gaps, spec := []string{}, record.Spec.(*intent.ClusterSpec)
-	agent := access.AgentName(record.Path)
-	var twins, holding, behind []intent.Path
+	var twins, holding []intent.Path
 	for o := range set.List(intent.KindCluster, "") {
 		if o.IsQuarantined() {
 			continue
@@ -100,18 +98,12 @@ func quarantineGaps(set *state.Set, record *intent.Object) []string {
 		if report := set.AgentReport(o.Path).Agent; report != nil && report.HeldBack != "" {
 			holding = append(holding, o.Path)
 		}
-		if set.IsEdge(agent, nil, o.Path) {
-			behind = append(behind, o.Path)
-		}
 	}
 	if len(twins) > 0 {
 		gaps = append(gaps, fmt.Sprintf("it shares the trust domain %s with %s, so services can't tell its workloads from theirs, and still admit them", spec.TrustDomain, listClusters(set, twins)))
 	}
 	if len(holding) > 0 {
 		gaps = append(gaps, fmt.Sprintf("the quarantine does not reach %s, whose agents hold back updates: see `meshwright cluster accept --help`", listClusters(set, holding)))
-	}
-	if len(behind) > 0 {
-		gaps = append(gaps, fmt.Sprintf("its agent may be the hub of %s, whose agents then get no updates, not even this one: give them another --hub, and remove it from their --hub-clusters", listClusters(set, behind)))
 	}
 	for _, domain := range formerTrustDomains(set, record.Path) {
 		gaps = append(gaps, fmt.Sprintf("it had the trust domain %s earlier, which patterns may still admit: register a cluster with that trust domain, and quarantine it too", domain))

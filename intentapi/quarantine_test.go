@@ -94,8 +94,8 @@ func TestQuarantineEndsRoles(t *testing.T) {
 	diff(t, "the bundles", before, root.bundles(""))
 }
 
-// TestQuarantineOfParentWithOtherDomain quarantines the hub of another cluster, whose record has given up its trust domain.
-func TestQuarantineOfParentWithOtherDomain(t *testing.T) {
+// TestQuarantineWithOtherDomain quarantines a cluster whose record has given up its trust domain.
+func TestQuarantineWithOtherDomain(t *testing.T) {
 	s := start(t)
 	put := func(name, domain string) {
 		s.must(200, "PUT", clustersPath+"/"+name, `{"metadata":{"name":"`+name+`"},"spec":{"trustDomain":"`+domain+`"}}`)
@@ -105,9 +105,7 @@ func TestQuarantineOfParentWithOtherDomain(t *testing.T) {
 		put(name, name+".shops.example")
 	}
 	put("edge-1", "decoy.example")
-	s.must(201, "POST", "/v2/role-bindings", `{"metadata":{"name":"region"},"spec":{"role":"edge","cluster":"acme/edge-2","subjects":[{"user":"spiffe://meshwright/edge/acme/edge-1"}]}}`)
 	diff(t, "the warnings", []string{
-		"its agent may be the hub of acme/edge-2, whose agents then get no updates, not even this one: give them another --hub, and remove it from their --hub-clusters",
 		"it had the trust domain edge-1.shops.example earlier, which patterns may still admit: register a cluster with that trust domain, and quarantine it too",
 		meshCAWarning,
 	}, s.quarantine().Warnings)

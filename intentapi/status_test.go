@@ -459,12 +459,13 @@ func TestClusterStates(t *testing.T) {
 		"a change that is not reported":   {changed, time.Hour, "Unverified the cluster's agent has not reported on istiod since", "Unverified"},
 		"an agent that stopped reporting": {reporting(used), 3 * time.Hour, "Unverified the cluster's agent has not reported on istiod since", "Unverified"},
 		"more unused objects than named":  {reporting(intent.AgentReport{Istiods: used.Istiods, Objects: 40, Used: 1}), 0, "Rejected istiod does not use 39 of 40 objects", "Unverified"},
-		"an agent of agents that reconnects at a later revision": {func(s *server) {
+		"an agent that reconnects at a later revision, and reports": {func(s *server) {
 			c := agent(s)
 			s.agentReports(used)
 			c.Close()
 			s.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-3"}}`)
 			agent(s)
+			s.agentReports(used)
 		}, time.Hour, "InSync ", "InSync"},
 		"a change that is undone before it is reported": {func(s *server) {
 			c := agent(s)

@@ -27,25 +27,22 @@ func (s *Server) Report(ctx context.Context, in *agentpb.ReportRequest) (*agentp
 	if err != nil {
 		return nil, err
 	}
-	if c.identity == nil {
-		return nil, errAgentUnidentified
+	c.isAgent = true
+	cluster, err := s.resolveCluster(c)
+	if err != nil {
+		return nil, err
 	}
 	if in.Cluster == "" {
 		return nil, status.Error(codes.InvalidArgument, "the report names no cluster")
 	}
-	c.requestedCluster = in.Cluster
-	cluster, err := s.resolveCluster(c)
-	if err != nil {
-		return nil, err
+	if in.Cluster != cluster.ClusterName() {
+		return nil, status.Errorf(codes.PermissionDenied, "the report is about cluster %.100q, but the credential is for %s", in.Cluster, cluster.ClusterName())
 	}
 	if in.Accepted > in.Resources {
 		return nil, status.Errorf(codes.InvalidArgument, "the istiods can't use %d of %d resources", in.Accepted, in.Resources)
 	}
 	if length := max(len(in.Version), len(in.Digest), len(in.FactsDigest), len(in.InstallationDigest), len(in.Installation.GetVersion())); length > maxHashLength {
 		return nil, status.Errorf(codes.InvalidArgument, "the version or a digest has %d bytes, and a hash has at most %d", length, maxHashLength)
-	}
-	if s.config.ForwardReport != nil {
-		return s.config.ForwardReport(ctx, in)
 	}
 	return s.recordReport(cluster, in)
 }

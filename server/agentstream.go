@@ -19,23 +19,11 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/clusters"
-	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/internal/logging"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/checkpoint"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
-
-// CheckpointSource provides the signed checkpoints that agents need.
-type CheckpointSource interface {
-	// Terms returns the operator's settings for the agents of a snapshot's cluster. An
-	// agent gets a new checkpoint when that changes.
-	Terms(snap *snapshot.Snapshot) checkpoint.Terms
-	// Checkpoint returns the checkpoint of a snapshot, which is built from a revision of the
-	// store. types are those that the agent knows: it may run an older release. The error is
-	// checkpoint.ErrReplaced if the source has newer snapshots only.
-	Checkpoint(snap *snapshot.Snapshot, types resource.TypeMask, revision intent.Revision, terms checkpoint.Terms) (*agentpb.SignedCheckpoint, error)
-}
 
 // agentProtocol is the delta protocol with checkpoints, as agent.proto describes it.
 var agentProtocol = &protocol{name: clusters.AgentProtocol, receive: delta.receive}

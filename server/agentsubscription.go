@@ -28,7 +28,7 @@ type agentType struct {
 // subscribe records the types that the agent wants and may have, from their short versions by type URL.
 func (s *agentStream) subscribe(versions map[string]string) {
 	s.subscribed = true
-	mayHaveSecrets := !s.server.config.WithholdsSecrets && s.client.identity != nil && s.client.identity.IsAgentOf(s.cluster)
+	mayHaveSecrets := s.client.identity != nil && s.client.identity.IsAgentOf(s.cluster)
 	var types resource.TypeMask
 	for url, version := range versions {
 		t, known := resource.AnyTypeByURL(url)

@@ -53,7 +53,7 @@ func (s *Server) verifyCertificate(certificates []*x509.Certificate) (*access.Id
 		return nil, nil, nil
 	}
 	if authority != nil {
-		agent, err := authority.IdentifyAgent(certificates[0], s.config.CredentialTime())
+		agent, err := authority.IdentifyAgent(certificates[0], time.Now())
 		if err == nil || err == access.ErrAgentExpired || others == nil {
 			return agent, nil, err
 		}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
+	"time"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/credentials"
@@ -21,8 +22,7 @@ import (
 type client struct {
 	address, sni, authority string
 
-	isAgent          bool
-	requestedCluster string // provider/cluster that an agent asks for, "" for that of its credential
+	isAgent bool
 
 	identity *access.Identity // nil without a credential
 }
@@ -41,12 +41,7 @@ func (s *Server) identifyClient(ctx context.Context) (client, error) {
 	if names := metadata.ValueFromIncomingContext(ctx, ":authority"); len(names) > 0 {
 		c.authority = names[0]
 	}
-	agents := metadata.ValueFromIncomingContext(ctx, checkpoint.VersionKey)
-	if c.isAgent = len(agents) > 0; c.isAgent {
-		if names := metadata.ValueFromIncomingContext(ctx, checkpoint.ClusterKey); len(names) > 0 {
-			c.requestedCluster = names[0]
-		}
-	}
+	c.isAgent = len(metadata.ValueFromIncomingContext(ctx, checkpoint.VersionKey)) > 0
 	if s.config.Authenticator == nil {
 		return c, nil
 	}
@@ -83,15 +78,15 @@ func (s *Server) resolveCluster(c client) (intent.Path, error) {
 		}
 		return cluster, nil
 	}
-	if !s.config.CredentialTime().Before(c.identity.ExpiresAt) {
+	if !time.Now().Before(c.identity.ExpiresAt) {
 		return "", errCredentialExpired
 	}
 	set := s.config.Store.Set()
 	if c.identity.IsRevoked(set, s.agentAuthority()) {
 		return "", errRevoked
 	}
-	if c.requestedCluster != "" {
-		cluster = intent.ParseClusterName(c.requestedCluster)
+	if own := c.identity.EdgeCluster(); c.isAgent && own != "" {
+		cluster = own
 	} else if edges := c.identity.EdgeClusters(set); len(edges) == 1 {
 		cluster = intent.ParseClusterName(edges[0])
 	}

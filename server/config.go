@@ -15,10 +15,10 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/internal/access"
-	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/internal/network"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot"
+	"github.com/meshwright/meshwright/snapshot/checkpoint"
 )
 
 // SnapshotCache provides the snapshot of each cluster: the configuration that it
@@ -59,19 +59,13 @@ type Config struct {
 	// current one, or nil. It is asked for clients that this process has not served. It may be nil.
 	PreviousSnapshot func(current *snapshot.Snapshot) *snapshot.Snapshot
 
-	Checkpoints CheckpointSource // nil: agents are not served
+	Checkpoints *checkpoint.Issuer // nil: agents are not served
 	// Degraded returns an error when the node has lost the others. Agents that have all that
 	// this node has then go on with another one. Nil: it never does.
 	Degraded func() error
 	// AgentAuthority returns the authority that issues the client certificates of agents, or
 	// nil if there is none now. The Store says which certificates are revoked.
 	AgentAuthority func() *access.Authority
-	// ForwardReport takes the reports of agents instead of the Tracker. An agent passes them on
-	// to its own hub.
-	ForwardReport func(context.Context, *agentpb.ReportRequest) (*agentpb.ReportResponse, error)
-	// WithholdsSecrets keeps Secrets even from their own cluster's agents. An agent sets it, because it
-	// does not have those of other clusters.
-	WithholdsSecrets bool
 	// RegisterServices adds more gRPC services to the TLS listener. They get requests of
 	// clients that nobody has authenticated.
 	RegisterServices func(grpc.ServiceRegistrar)
@@ -93,8 +87,6 @@ type Config struct {
 	// RequireCredentials refuses clients without a credential on all addresses, unless the record
 	// of their cluster allows them. Those of a cluster that has an agent are always refused.
 	RequireCredentials bool
-	// CredentialTime returns the time by which credentials expire. In an agent it is the hub's.
-	CredentialTime func() time.Time
 
 	CatchUpTimeout    time.Duration // how long a stream waits while this node is not up to date
 	AdmissionTimeout  time.Duration // how long a stream waits while its cluster is unknown or full
@@ -125,7 +117,6 @@ type Config struct {
 // DefaultConfig returns the limits for thousands of edges. It has no addresses.
 func DefaultConfig() Config {
 	return Config{
-		CredentialTime:       time.Now,
 		CatchUpTimeout:       10 * time.Second, // a starting istiod exits after 20 s without a response
 		AdmissionTimeout:     30 * time.Second,
 		MaxWaitingStreams:    1_000,

@@ -134,7 +134,7 @@ func (s *Server) grpcOptions() []grpc.ServerOption {
 		grpc.KeepaliveParams(keepalive.ServerParameters{Time: 30 * time.Second, Timeout: 10 * time.Second}),
 		grpc.ConnectionTimeout(10 * time.Second),
 		grpc.MaxRecvMsgSize(s.config.MaxRequestBytes),
-		grpc.MaxConcurrentStreams(256), // an agent has a stream for each of its clusters
+		grpc.MaxConcurrentStreams(256), // a proxy may carry many clients on one connection
 		grpc.MaxHeaderListSize(16 << 10),
 		grpc.ReadBufferSize(4 << 10), // requests are small, connections many
 		// Dynamic windows cost a ping and its answer for each request.

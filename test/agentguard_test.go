@@ -9,27 +9,22 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/test/istiod"
 	"github.com/meshwright/meshwright/test/meshwright"
 )
 
-// TestAgentKeepsConfiguration has an agent behind another one. A write empties the cluster, and is
-// applied. The hub then loses its disk, and the first agent joins the new one. The istiod at the end keeps its
+// TestAgentKeepsConfiguration empties a cluster with a write, which the agent
+// applies. The hub then loses its disk, and the agent joins the new store. The istiod keeps its
 // configuration, also when an older backup is restored, until an admin accepts.
 func TestAgentKeepsConfiguration(t *testing.T) {
 	t.Parallel()
 	hub := hubFlags(t)
 	h := meshwright.Start(t, hub...)
 	h.Run(t, "", "apply", "-f", exampleFile)
-	regionAddr, token := process.FreeAddr(t), testfile.Temp(t, h.JoinToken(t, "edge/shop-1"))
-	region := meshwright.NewAgent(t, "--hub", hubAddr(h), "--join-token-file", token,
-		"--xds-tls-addr", regionAddr, "--xds-cert", hub[1], "--xds-key", hub[3])
-	region.Launch(t)
-	region.WaitReady(t)
-	r := meshwright.NewAgent(t, "--hub", strings.Replace(regionAddr, "127.0.0.1", "localhost", 1), "--hub-clusters", "edge/shop-1", "--join-token", h.JoinToken(t, "edge/shop-1"))
+	token := testfile.Temp(t, h.JoinToken(t, "edge/shop-1"))
+	r := meshwright.NewAgent(t, "--hub", hubAddr(h), "--join-token-file", token)
 	r.Launch(t)
 	r.WaitReady(t)
 	i := istiod.Start(t, istiod.Config{ConfigSource: r.XDSAddr()})
@@ -72,7 +67,6 @@ func TestAgentKeepsConfiguration(t *testing.T) {
 	testfile.Write(t, token, h.JoinToken(t, "edge/shop-1"))
 	waitHeld("it is from another store")
 
-	// The second agent has only the certificate that the backup's authority has issued.
 	_, header, _, err := h.Do(t.Context(), "HEAD", "/v2/backup", "", nil)
 	if err != nil {
 		t.Fatal(err)

@@ -68,10 +68,9 @@ func (e *evidence) mayHaveChangedSinceReport() bool {
 			return true
 		}
 	}
-	// The wait has a limit, because an agent of agents passes on no checkpoint that changes only the revision.
 	return slices.ContainsFunc(e.xds.Types, func(t response.TypeStatus) bool {
 		a := t.Acknowledged
-		return a != nil && a.Revision > e.agent.Revision && a.At.After(e.agent.At) && e.now.Sub(a.At) < reportTimeout
+		return a != nil && a.Revision > e.agent.Revision && a.At.After(e.agent.At)
 	})
 }
 

@@ -16,7 +16,7 @@ import (
 
 const agentLong = `Run an agent in a member cluster, beside its istiods. It gets the cluster's configuration from a hub, and serves it to
 the istiods, also while no hub can be reached, and after a restart. It applies the objects that xDS can't deliver to
-the cluster's API server, and repairs them. A hub is a Meshwright server, or another agent.
+the cluster's API server, and repairs them. A hub is a Meshwright server.
 
 The agent joins once, with a token from ` + "`meshwright cluster token CLUSTER`" + `. It then renews its certificate by
 itself. Each flag can also be set by the environment variable in brackets, or in the YAML file that --config names.`
@@ -69,8 +69,7 @@ func (o *agentOptions) flags() *pflag.FlagSet {
 	text := func(value *string, name, usage string) { flags.StringVar(value, name, *value, usage) }
 	list := func(value *[]string, name, usage string) { flags.StringSliceVar(value, name, *value, usage) }
 
-	list(&c.Hubs, "hub", "The `addresses` of the hubs, separated by commas: --xds-tls-addr of servers, or of other agents.")
-	list(&c.HubClusters, "hub-clusters", "The `clusters` (PROVIDER/CLUSTER) whose agents may be hubs of this one, separated by commas. Servers need no entry.")
+	list(&c.Hubs, "hub", "The `addresses` of the hubs, separated by commas: --xds-tls-addr of the nodes, or a TCP proxy in front of them.")
 	text(&c.Token, "join-token", "The `token` for the first certificate. Other users of this machine can read command lines, so prefer the variable or --join-token-file.")
 	text(&c.TokenFile, "join-token-file", "The `file` that holds the join token. The agent joins again when it has a new one.")
 	text(&c.DataDir, "data-dir", "The `directory` of the certificate and the last configuration.")
@@ -78,13 +77,12 @@ func (o *agentOptions) flags() *pflag.FlagSet {
 	flags.BoolVar(&c.ForceConflicts, "force-conflicts", false, "Overrule other tools also in objects that were in the API server before the agent applied them.")
 
 	list(&c.XDSAddrs, "xds-addr", "The `addresses` for istiods without TLS, separated by commas.")
-	text(&c.XDSTLSAddr, "xds-tls-addr", "The `address` for istiods and for other agents over TLS. It needs --xds-cert.")
+	text(&c.XDSTLSAddr, "xds-tls-addr", "The `address` for istiods over TLS. It needs --xds-cert.")
 	text(&c.XDSCert, "xds-cert", "PEM `file` of the certificate of --xds-tls-addr. The agent reads it again when it changes.")
 	text(&c.XDSKey, "xds-key", "PEM `file` of the key of --xds-cert.")
 	text(&c.HTTPAddr, "http-addr", "The `address` of /healthz, /readyz, /status and /metrics.")
 	list(&c.Insecure, "insecure", agent.Risks.Usage())
 
-	list(&c.Clusters, "clusters", "More `clusters` (PROVIDER/CLUSTER) whose agents use this one as their hub, separated by commas. This agent needs the role edge for each.")
 	list(&c.Istiods.URLs, "istiod", "The `URLs` of the istiods' monitoring ports, separated by commas, such as http://istiod.istio-system:15014. They must lead to each replica, as a headless Service does. The agent reports which objects they use.")
 	text(&c.Istiods.TokenFile, "istiod-token-file", "The `file` of a service account token, which istiod asks for unless it runs on the same host.")
 	text(&o.logLevel, "log-level", "The lowest `level` to log: debug, info, warn or error.")

@@ -155,9 +155,7 @@ func TestAgentChart(t *testing.T) {
 		"plaintext": `{ hubs: ["hub.example:15012"], joinToken: token, storage: { persistent: false } }`,
 		"TLS": `
 hubs: ["hub-1.example:15012", "hub-2.example:15012"]
-hubClusters: [edge/region]
 certificate: agent
-clusters: [edge/shop-2, edge/shop-3]
 settings: { log-level: debug }`,
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -172,9 +170,6 @@ settings: { log-level: debug }`,
 				}
 			}
 		})
-	}
-	if out, err := runHelm(t, "{ hubs: ['hub.example:15012'], clusters: [edge/shop-2] }", "template", "agent", agentChart); err == nil || !strings.Contains(out, "clusters needs a certificate") {
-		t.Errorf("for clusters without a certificate, helm prints %q", out)
 	}
 }
 

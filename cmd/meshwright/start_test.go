@@ -145,8 +145,6 @@ func TestFailedStart(t *testing.T) {
 		{"agent --insecure plaintext-xds", 2, `--insecure: "plaintext-xds" is not a risk: name one or more of unauthenticated-xds, unauthenticated-http`},
 		{"agent --xds-cert cert.pem", 2, "--xds-cert and --xds-key go together"},
 		{"agent --xds-cert cert.pem --xds-key other-key.pem", 2, "--xds-cert and --xds-key: tls: private key does not match public key"},
-		{"agent --hub-clusters region", 2, `--hub-clusters: "region" is not the name of a cluster, provider/cluster`},
-		{"agent --clusters shop-2", 2, `--clusters: "shop-2" is not the name of a cluster, provider/cluster`},
 		{"agent --istiod istiod", 2, `--istiod: "istiod" is not the URL of a monitoring port, such as http://istiod.istio-system:15014`},
 		{"agent --log-level loud", 2, `--log-level "loud": must be debug, info, warn or error`},
 		{"agent --join-token text", 1, "the join token does not end with the fingerprint that identifies the hub: copy the whole token"},

@@ -5,14 +5,12 @@ import (
 	"crypto/elliptic"
 	"crypto/rand"
 	"crypto/sha256"
-	"crypto/tls"
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"encoding/pem"
 	"errors"
 	"fmt"
 	"net/url"
-	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -31,15 +29,11 @@ const (
 const edgeTrustDomain = "meshwright"
 
 // Authority is the agent authority of a store. It issues the client certificates of
-// agents, signs the checkpoints that agents keep and pass on, and identifies the hub to them.
+// agents, signs the checkpoints that agents keep, and identifies the hub to them.
 type Authority struct {
 	// Certificates are the authorities whose certificates and signatures count. The first
 	// one has the key. The others had it earlier.
 	Certificates []*x509.Certificate
-
-	// Delegates stand in for the keys where the hub is an agent. Each has the agent's certificate,
-	// followed by its issuer.
-	Delegates []tls.Certificate
 
 	key  *ecdsa.PrivateKey
 	keys []*ecdsa.PrivateKey // of all certificates, as far as the store has them
@@ -88,16 +82,6 @@ func (a *Authority) Spec() (*intent.AgentAuthoritySpec, error) {
 		return nil, fmt.Errorf("encode the key of the agent authority: %w", err)
 	}
 	return &intent.AgentAuthoritySpec{Certificate: certificates.String(), PrivateKey: string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key}))}, nil
-}
-
-// Signers returns an authority for each certificate whose key a has, the current one first.
-func (a *Authority) Signers() (signers []*Authority) {
-	for _, c := range a.Certificates {
-		if i := slices.IndexFunc(a.keys, func(key *ecdsa.PrivateKey) bool { return key.PublicKey.Equal(c.PublicKey) }); i >= 0 {
-			signers = append(signers, &Authority{Certificates: []*x509.Certificate{c}, key: a.keys[i], keys: a.keys[i : i+1]})
-		}
-	}
-	return signers
 }
 
 // AuthorityCache reads the agent authority of a store. It parses each version once.
@@ -173,7 +157,6 @@ const (
 	CheckpointSignature Purpose = "meshwright agent checkpoint" // by the agent authority
 	RenewalSignature    Purpose = "meshwright agent renewal"    // by an agent that asks for its next certificate
 	joinSignature       Purpose = "meshwright agent join"       // by the key of a join token
-	AuthoritySignature  Purpose = "meshwright authority list"   // by each of the listed authorities
 )
 
 // digest returns the bytes that are signed for a message.

@@ -136,6 +136,14 @@ func (m *MemoryStore) Restore(t testing.TB, backup *state.Set) {
 	}
 }
 
+// Copy returns a store with the same content and timeline, like a member that receives no more writes.
+func (m *MemoryStore) Copy() *MemoryStore {
+	next := NewMemoryStore()
+	next.set = m.Set()
+	next.base = next.set.Revision()
+	return next
+}
+
 // Recovered returns the store that a recovery makes of a copy of this one.
 func (m *MemoryStore) Recovered() *MemoryStore {
 	next := NewMemoryStore()

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -17,7 +16,7 @@ import (
 // An istiod does not subscribe to a kind that its release lacks. An agent that reads back reports
 // the objects of that kind one by one, so the missing subscription is no error there.
 func checkAcknowledgments(status response.XDSStatus, snap *snapshot.Snapshot, readsBack bool) error {
-	istiods := istiodsOf(status)
+	istiods := status.Connections
 	if len(istiods) == 0 {
 		return errors.New("no istiod is connected to the agent: check that istiod runs, and that the agent is in its meshConfig.configSources")
 	}
@@ -40,9 +39,4 @@ func checkAcknowledgments(status response.XDSStatus, snap *snapshot.Snapshot, re
 		}
 	}
 	return nil
-}
-
-// istiodsOf returns the connections of a cluster without those of other agents.
-func istiodsOf(status response.XDSStatus) []response.ConnectionStatus {
-	return slices.DeleteFunc(slices.Clone(status.Connections), func(c response.ConnectionStatus) bool { return c.Protocol == clusters.AgentProtocol })
 }

@@ -8,15 +8,13 @@ import (
 	"net"
 	"net/http"
 	"os"
-	"slices"
-	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
 	"golang.org/x/sync/errgroup"
 
-	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/lifecycle"
 	"github.com/meshwright/meshwright/snapshot"
 )
@@ -43,8 +41,7 @@ type Agent struct {
 	running *errgroup.Group
 	cancel  context.CancelFunc
 
-	mu    sync.Mutex // guards links
-	links []*link    // empty before the agent has joined
+	link atomic.Pointer[link] // nil before the agent has joined
 }
 
 // Run starts an agent, and returns when ctx has ended or the agent has failed.
@@ -72,7 +69,7 @@ func Start(ctx context.Context, c Config) (*Agent, error) {
 	identity := &identityFile{path: c.identityPath()}
 	metrics := newMetrics(registry, identity)
 	upstream := newUpstream(c, identity, trafficMeter{metrics.traffic})
-	clock := upstream.trust.clock
+	clock := &hubClock{local: c.now}
 	ctx, cancel := context.WithCancel(ctx)
 	a := &Agent{
 		config: c, log: c.Logger, registry: registry, metrics: metrics,
@@ -106,11 +103,11 @@ func (a *Agent) startComponents(ctx context.Context) error {
 	if err := a.joiner.enroll(ctx); err != nil {
 		return err
 	}
-	if err := a.openConfigurations(); err != nil {
+	if err := a.openConfiguration(); err != nil {
 		return err
 	}
 	a.running.Go(func() error { return a.downstream.server.Run(ctx) })
-	if err := a.startInstallation(ctx, a.startedLinks()[0].configuration); err != nil {
+	if err := a.startInstallation(ctx, a.link.Load().configuration); err != nil {
 		return err
 	}
 	a.running.Go(func() error { return a.joiner.run(ctx) })
@@ -119,9 +116,7 @@ func (a *Agent) startComponents(ctx context.Context) error {
 		return err
 	}
 	a.running.Go(func() error { return a.report(ctx) })
-	for _, l := range a.startedLinks() {
-		a.running.Go(func() error { return l.run(ctx) })
-	}
+	a.running.Go(func() error { return a.link.Load().run(ctx) })
 	return nil
 }
 
@@ -142,17 +137,11 @@ func (a *Agent) Stop() error {
 // XDSAddr is the first address for istiods without TLS, or nil.
 func (a *Agent) XDSAddr() net.Addr { return a.downstream.server.Addr() }
 
-// XDSTLSAddr is the address for istiods and agents over TLS, or nil.
+// XDSTLSAddr is the address for istiods over TLS, or nil.
 func (a *Agent) XDSTLSAddr() net.Addr { return a.downstream.server.TLSAddr() }
 
 // HTTPAddr is the address for health, metrics and status.
 func (a *Agent) HTTPAddr() net.Addr { return a.http.Addr() }
-
-func (a *Agent) startedLinks() []*link {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	return a.links
-}
 
 // serveHTTP serves health, metrics and status until ctx ends.
 func (a *Agent) serveHTTP(ctx context.Context) (err error) {
@@ -171,42 +160,25 @@ func (a *Agent) serveHTTP(ctx context.Context) (err error) {
 	return nil
 }
 
-// openConfigurations prepares the link of each cluster, publishes its last known good
-// configuration, and opens the addresses for istiods.
-func (a *Agent) openConfigurations() error {
-	served := []intent.Path{a.identity.current.Load().cluster}
-	for _, name := range a.config.Clusters {
-		if p := intent.ParseClusterName(name); !slices.Contains(served, p) {
-			served = append(served, p)
-		}
-	}
-	a.removeStoredSecrets(served[0])
-	store, err := newServedClusters(served)
+// openConfiguration prepares the link, publishes the last known good configuration, and opens the
+// addresses for istiods.
+func (a *Agent) openConfiguration() error {
+	cluster := a.identity.current.Load().cluster
+	a.removeStoredSecrets(cluster)
+	file, err := openLastKnownGood(a.config.DataDir, cluster)
 	if err != nil {
 		return err
 	}
-	a.downstream = &downstream{agent: a, configurations: map[intent.Path]*configuration{}}
-	var links []*link
-	for _, cluster := range served {
-		file, err := openLastKnownGood(a.config.DataDir, cluster)
-		if err != nil {
-			return err
-		}
-		log := a.log.With("cluster", cluster.ClusterName())
-		c := &configuration{
-			cluster: cluster, mirror: a.mirror, served: store, file: file, identity: a.identity,
-			metrics: a.metrics, log: log,
-			takesSecrets: cluster == served[0] && a.config.Kubernetes != nil,
-		}
-		c.load()
-		a.downstream.configurations[cluster] = c
-		links = append(links, &link{
-			upstream: a.upstream, configuration: c, renewer: a.renewer, log: log,
-			status: &linkStatus{gauge: a.metrics.connected.WithLabelValues(cluster.ClusterName()), log: log, now: a.config.now},
-		})
+	log := a.log.With("cluster", cluster.ClusterName())
+	c := &configuration{
+		cluster: cluster, mirror: a.mirror, file: file, identity: a.identity,
+		metrics: a.metrics, log: log, takesSecrets: a.config.Kubernetes != nil,
 	}
-	a.mu.Lock()
-	a.links = links
-	a.mu.Unlock()
-	return a.downstream.listen(store)
+	c.load()
+	a.link.Store(&link{
+		upstream: a.upstream, configuration: c, renewer: a.renewer, log: log,
+		status: &linkStatus{gauge: a.metrics.connected.WithLabelValues(cluster.ClusterName()), log: log, now: a.config.now},
+	})
+	a.downstream, err = a.listenDownstream(c)
+	return err
 }

@@ -117,14 +117,10 @@ func simulateAgents(settings string) {
 		if err != nil {
 			panic(err)
 		}
-		served, err := newServedClusters([]intent.Path{cluster})
-		if err != nil {
-			panic(err)
-		}
 		l := &link{
-			upstream: up, log: log, status: &linkStatus{gauge: m.connected.WithLabelValues(""), log: log, now: time.Now},
+			upstream: up, renewer: &renewer{}, log: log, status: &linkStatus{gauge: m.connected.WithLabelValues(""), log: log, now: time.Now},
 			configuration: &configuration{
-				cluster: cluster, mirror: snapshot.NewMirror(), served: served, file: file, identity: identity, metrics: m, log: log,
+				cluster: cluster, mirror: snapshot.NewMirror(), file: file, identity: identity, metrics: m, log: log,
 			},
 		}
 		go func() { panic(l.run(context.Background())) }()

@@ -36,14 +36,14 @@ func rawObject(t *testing.T, id resource.TypeID, spec string) intent.Op {
 	return fleettest.PutOp(t, fleettest.IstioResourcePath(0, 1_000_000+int(id)), r)
 }
 
-func ownVersion(a *Agent) *version { return a.startedLinks()[0].configuration.latest() }
+func ownVersion(a *Agent) *version { return a.link.Load().configuration.latest() }
 
 // waitForBundle waits until an agent has the version of the bundle that the REST API would return, and
 // returns the objects of that bundle.
 func (f *fleet) waitForBundle(a *Agent, h *hub) []map[string]any {
 	f.t.Helper()
 	query := &bundle.Query{Channel: bundle.WithoutXDS}
-	snap := h.snapshots.Build(f.store.Set(), a.startedLinks()[0].configuration.cluster)
+	snap := h.snapshots.Build(f.store.Set(), a.link.Load().configuration.cluster)
 	wait.True(f.t, "the agent has the version of the bundle", func() bool {
 		v := ownVersion(a)
 		return v != nil && v.bundleVersion() == query.Version(snap) && v.snap.Summary().XDSHash() == snap.Summary().XDSHash()

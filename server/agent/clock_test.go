@@ -30,7 +30,7 @@ func (f *fleet) backdate(c Config, age time.Duration) {
 	}
 }
 
-// TestClockSkew runs agents whose clocks are 200 days off, each as the hub of another agent. The
+// TestClockSkew runs agents whose clocks are 200 days off. The
 // links work, the hub learns the skew, and certificates are renewed by their real age.
 func TestClockSkew(t *testing.T) {
 	for name, test := range map[string]struct {
@@ -45,13 +45,11 @@ func TestClockSkew(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			f := newFleet(t, fleettest.Fleet(t, 2))
-			f.store.MustApply(t, regionRole(t, 1))
 			h := f.startHub("")
-			c := f.region([]int{1}, h)
+			c := f.config(fleettest.ClusterPath(1), h)
 			c.now = func() time.Time { return time.Now().Add(test.skew) }
 			f.backdate(c, test.age)
-			region := f.startInSync(c, h)
-			f.startInSync(f.config(fleettest.ClusterPath(1), &hub{addr: region.XDSTLSAddr().String()}), h)
+			r := f.startInSync(c, h)
 			wait.True(t, "the hub knows the skew", func() bool {
 				for _, a := range h.tracker.TakeAcknowledgments() {
 					if a.Agent != nil && a.Agent.ClockSkewSeconds == int64(test.skew.Seconds()) {
@@ -61,7 +59,7 @@ func TestClockSkew(t *testing.T) {
 				return false
 			})
 			wait.True(t, "only a certificate that is due is renewed", func() bool {
-				return time.Since(region.identity.current.Load().certificate.NotBefore) < day == test.isRenewed
+				return time.Since(r.identity.current.Load().certificate.NotBefore) < day == test.isRenewed
 			})
 		})
 	}

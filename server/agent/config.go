@@ -1,7 +1,6 @@
 package agent
 
 import (
-	"cmp"
 	"crypto/tls"
 	"errors"
 	"fmt"
@@ -14,7 +13,6 @@ import (
 
 	"k8s.io/client-go/rest"
 
-	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/clusters/istiod"
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/network"
@@ -23,11 +21,8 @@ import (
 // Config says how an agent runs. Each field is a flag of `meshwright agent`. Certificates,
 // keys and authorities are PEM files.
 type Config struct {
-	// Hubs has the host:port of each hub: the TLS port for xDS of a server, or of another
-	// agent.
+	// Hubs has the host:port of each hub: the TLS port for xDS of a server.
 	Hubs []string
-	// HubClusters has the clusters whose agents may be hubs, provider/cluster.
-	HubClusters []string
 	// Token is a join token. The agent exchanges it for a certificate, unless it has done so
 	// already.
 	Token string
@@ -38,7 +33,7 @@ type Config struct {
 
 	// XDSAddrs has the host:port for istiods without TLS.
 	XDSAddrs []string
-	// XDSTLSAddr is the host:port for istiods and for other agents over TLS. It is open if
+	// XDSTLSAddr is the host:port for istiods over TLS. It is open if
 	// there is an XDSCert.
 	XDSTLSAddr string
 	// XDSCert and XDSKey are for XDSTLSAddr.
@@ -48,9 +43,6 @@ type Config struct {
 	// Insecure has the names of the [Risks] that the operator accepts.
 	Insecure []string
 
-	// Clusters has more clusters that the agent serves, provider/cluster: those of the agents
-	// that use this one as their hub. Its certificate needs the role edge for each.
-	Clusters []string
 	// Istiods names the istiods whose configuration the agent reads back.
 	Istiods istiod.Config
 
@@ -72,7 +64,7 @@ type Config struct {
 	connectTimeout time.Duration // of the first attempt
 }
 
-// Only other agents have to identify themselves: istiods and HTTP callers can't.
+// istiods and HTTP callers can't identify themselves.
 var (
 	unauthenticatedXDS  = access.Risk{Name: "unauthenticated-xds", Effect: "whoever reaches an xDS address from another machine can read this cluster's configuration, without Secrets, and disrupt its delivery to istiod"}
 	unauthenticatedHTTP = access.Risk{Name: "unauthenticated-http", Effect: "whoever reaches --http-addr from another machine can read the agent's status and metrics"}
@@ -80,9 +72,6 @@ var (
 
 // Risks are the values of [Config.Insecure].
 var Risks = access.Risks{unauthenticatedXDS, unauthenticatedHTTP}
-
-// maxClusters bounds the streams of an agent: a hub takes 256 on a connection.
-const maxClusters = 200
 
 // DefaultConfig returns the configuration of an agent that only its own machine can reach.
 func DefaultConfig() Config {
@@ -128,12 +117,6 @@ func (c Config) Validate() error {
 	} else if len(c.XDSAddrs) == 0 {
 		return errors.New("--xds-addr must name an address, unless there is an --xds-cert")
 	}
-	if err := cmp.Or(checkClusterNames("--hub-clusters", c.HubClusters), checkClusterNames("--clusters", c.Clusters)); err != nil {
-		return err
-	}
-	if len(c.Clusters) > maxClusters {
-		return fmt.Errorf("--clusters has %d clusters, and an agent can serve %d: start another one", len(c.Clusters), maxClusters)
-	}
 	if err := c.Istiods.Validate(); err != nil {
 		return fmt.Errorf("--%w", err)
 	}
@@ -175,15 +158,6 @@ func (c Config) readToken() (string, error) {
 		return "", fmt.Errorf("--join-token-file: %w", err)
 	}
 	return token, nil
-}
-
-func checkClusterNames(setting string, names []string) error {
-	for _, name := range names {
-		if intent.ParseClusterName(name) == "" {
-			return fmt.Errorf("%s: %q is not the name of a cluster, provider/cluster", setting, name)
-		}
-	}
-	return nil
 }
 
 func checkAddr(setting, addr string) error {

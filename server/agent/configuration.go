@@ -25,10 +25,9 @@ import (
 type configuration struct {
 	cluster      intent.Path
 	mirror       *snapshot.Mirror
-	served       *servedClusters
 	file         *lastKnownGood
 	identity     *identityFile
-	takesSecrets bool // the cluster is the agent's own, and the agent may apply objects there
+	takesSecrets bool // the agent may apply objects in the cluster
 	metrics      *metrics
 	log          *slog.Logger
 
@@ -36,7 +35,6 @@ type configuration struct {
 
 	mu       sync.Mutex        // guards the rest
 	current  *version          // nil before the first update
-	previous *version          // a stream may still be about to send it
 	heldBack string            // why the last update was refused, "" if it was not
 	held     *heldUpdate       // the last update, if it waits for an admin
 	position timeline.Position // of current, or of a stored configuration that can't be used
@@ -132,9 +130,6 @@ func (c *configuration) check(last *discovery.DeltaDiscoveryResponse, responses 
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", errUnknownAuthority, err)
 	}
-	if err := checkpoint.CheckComplete(described); err != nil {
-		return nil, err
-	}
 	updates := map[resource.TypeID]snapshot.TypeUpdate{}
 	for _, response := range responses {
 		t, known := resource.AnyTypeByURL(response.TypeUrl)
@@ -159,9 +154,6 @@ func (c *configuration) check(last *discovery.DeltaDiscoveryResponse, responses 
 		from = nil
 	}
 	next, err := c.build(from, described, signed, updates)
-	if errors.Is(err, checkpoint.ErrUnknownType) {
-		return nil, err // to ask again would not help
-	}
 	if err != nil && from == nil {
 		return nil, err // the hub has sent everything, and would send the same again
 	}
@@ -186,7 +178,7 @@ func (c *configuration) build(from *version, described *agentpb.Checkpoint, sign
 		revision = max(revision, current.snap.Revision) // a new store starts again, and istiods never get an older revision
 	}
 	description := checkpoint.DescriptionOf(described)
-	snap := c.mirror.Next(old, c.cluster, revision, withoutStaleSecrets(old, description, updates)).WithDescription(description)
+	snap := c.mirror.Next(old, c.cluster, revision, updates).WithDescription(description)
 	if err := checkpoint.Match(described, snap); err != nil {
 		return nil, err
 	}
@@ -212,12 +204,9 @@ func checkNames(updates map[resource.TypeID]snapshot.TypeUpdate) error {
 // publish makes a configuration the current one.
 func (c *configuration) publish(next *version) {
 	c.mu.Lock()
-	c.current, c.previous, c.heldBack, c.resync = next, c.current, "", false
+	c.current, c.heldBack, c.resync = next, "", false
 	c.position, c.held = next.position, nil
 	c.mu.Unlock()
-	if err := c.served.setTerms(c.cluster, checkpoint.TermsOf(next.checkpoint)); err != nil {
-		c.log.Error("the terms of the hub can't be passed on", "error", err.Error()) // can't happen: they are valid
-	}
 	if c.beforeServing != nil {
 		c.beforeServing(next)
 	}
@@ -239,18 +228,6 @@ func (c *configuration) refusal() string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.heldBack
-}
-
-// versionOf returns the version that has a snapshot, or nil if it is too old.
-func (c *configuration) versionOf(snap *snapshot.Snapshot) *version {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for _, v := range []*version{c.current, c.previous} {
-		if v != nil && v.snap == snap {
-			return v
-		}
-	}
-	return nil
 }
 
 // verify returns the content of a checkpoint if one of the authorities has signed it.

@@ -19,33 +19,13 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// TestNewerHub checks that an agent holds back an update with a type of a newer release, and
-// does not ask for it again and again.
-func TestNewerHub(t *testing.T) {
-	f := newFleet(t, fleettest.Fleet(t, 2))
-	h, r := f.startHubAndAgent()
-	h.stop()
-
-	c := r.downstream.configurations[fleettest.ClusterPath(1)]
-	described := proto.CloneOf(c.latest().checkpoint)
-	described.Revision++
-	described.Types = append(described.Types, "networking.istio.io/Tomorrow")
-	err := c.apply(f.sign(described), nil)
-	if !errors.Is(err, checkpoint.ErrUnknownType) || needsUpdateAgain(err) {
-		t.Errorf("the agent says %v", err)
-	}
-	if c.refusal() == "" {
-		t.Error("the status does not say that the agent has to be upgraded")
-	}
-}
-
 // TestWrongCheckpoint checks that an agent asks once for everything when its resources do not match a
 // checkpoint, and not again and again if that does not help.
 func TestWrongCheckpoint(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	h, r := f.startHubAndAgent()
 	h.stop()
-	c := r.downstream.configurations[fleettest.ClusterPath(1)]
+	c := r.link.Load().configuration
 	described := proto.CloneOf(c.latest().checkpoint)
 	described.Revision++
 	described.Hash[0]++
@@ -57,30 +37,11 @@ func TestWrongCheckpoint(t *testing.T) {
 	}
 }
 
-// TestOmittedPolicies lets an agent in between ask the hub for all types but the policies, and pass on the
-// checkpoint that the hub signs for that.
-func TestOmittedPolicies(t *testing.T) {
-	f := newFleet(t, fleettest.Fleet(t, 2))
-	h, server := f.startHub(""), fleettest.ClusterPath(0)
-	c := f.startInSync(f.config(server, h), h).downstream.configurations[server]
-	h.stop()
-	have := c.latest()
-	removal := &discovery.DeltaDiscoveryResponse{TypeUrl: resource.Types[resource.AuthorizationPolicy].URL()}
-	for o := range have.snap.Resources(resource.AuthorizationPolicy).All() {
-		removal.RemovedResources = append(removal.RemovedResources, o.FullName())
-	}
-	described := checkpoint.New(have.snap, resource.AllTypes&^resource.MaskOf(resource.AuthorizationPolicy), have.position.Timeline, have.position.Revision, checkpoint.Terms{}, time.Now())
-	err := c.apply(f.sign(described), []*discovery.DeltaDiscoveryResponse{removal})
-	if !errors.Is(err, checkpoint.ErrOmittedType) || needsUpdateAgain(err) || c.latest() != have {
-		t.Errorf("the agent says %v, and has %d policies", err, c.latest().snap.Resources(resource.AuthorizationPolicy).Len())
-	}
-}
-
-// TestRepeatedResource lets an agent in between follow a changed policy with the old one, whose hashes cancel out.
+// TestRepeatedResource follows a changed policy with the old one, whose hashes cancel out.
 func TestRepeatedResource(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	h, server := f.startHub(""), fleettest.ClusterPath(0)
-	c := f.startInSync(f.config(server, h), h).downstream.configurations[server]
+	c := f.startInSync(f.config(server, h), h).link.Load().configuration
 	h.stop()
 	have := c.latest()
 	old := slices.Collect(have.snap.Resources(resource.AuthorizationPolicy).All())[0]

@@ -55,16 +55,12 @@ func (c *configuration) decide(next *version) error {
 		have.At = held.position.At // an acceptance during a hold counts, even if an earlier hub's clock was ahead
 	}
 	err := timeline.Decide(have, offered, effect)
-	reason, isHold := errors.AsType[timeline.HoldError](err)
-	switch {
-	case isHold && c.cluster == c.identity.current.Load().cluster:
+	if reason, isHold := errors.AsType[timeline.HoldError](err); isHold {
 		hold := describeHold(old.snap, next.snap)
 		hold.Timeline = offered.Timeline.ID
 		return &heldUpdate{reason: reason, hold: hold, position: offered}
-	case err != nil && !isHold: // the agent of another cluster holds by itself: only it knows what that cluster has
-		return err
 	}
-	return nil
+	return err
 }
 
 func hasSameObjects(a, b *snapshot.Snapshot) bool {

@@ -28,7 +28,7 @@ import (
 func clientPath(service int) intent.Path { return fleettest.InboundPath(0, service) + "/clients/c" }
 
 // ownConfiguration returns the configuration of an agent's own cluster.
-func ownConfiguration(r *Agent) *configuration { return r.startedLinks()[0].configuration }
+func ownConfiguration(r *Agent) *configuration { return r.link.Load().configuration }
 
 // servedVersions returns the versions that an agent serves to its istiods.
 func servedVersions(r *Agent) string { return versions(r.mirror.Snapshot(ownConfiguration(r).cluster)) }
@@ -291,27 +291,6 @@ func TestBackupWithLastChange(t *testing.T) {
 	f.store.Restore(t, backup)
 	f.store.MustApply(t, fleettest.RemoveOp(clientPath(0)))
 	f.waitOnTimeline(startAgent(t, c), h)
-}
-
-// TestHoldBehindAgent checks that the agent at the end decides, and reports through the one in between.
-func TestHoldBehindAgent(t *testing.T) {
-	f := newFleet(t, fleettest.Fleet(t, 2))
-	f.store.MustApply(t, regionRole(t, 1))
-	backup, h := f.store.Set(), f.startHub("")
-	putRoutes(t, f, "lost", 1, 1)
-	region := f.startInSync(f.region([]int{1}, h), h)
-	r := f.startInSync(f.config(fleettest.ClusterPath(1), &hub{addr: region.XDSTLSAddr().String()}), h)
-	before := servedVersions(r)
-	f.store.Restore(t, backup)
-	f.waitHeld(r, timeline.ErrLostWrites, before)
-	f.waitOnTimeline(region, h)
-	wait.True(t, "the hub has the report of the hold", func() bool {
-		return slices.ContainsFunc(h.tracker.TakeAcknowledgments(), func(a intent.Acknowledgment) bool {
-			return a.Cluster == fleettest.ClusterPath(1) && a.Agent != nil && a.Agent.Hold != nil
-		})
-	})
-	f.accept(fleettest.ClusterPath(1))
-	f.waitOnTimeline(r, h)
 }
 
 // TestPredecessorReturns recovers a store, and lets the old one return. An agent that has seen the

@@ -3,8 +3,8 @@
 // is not, an identity, and a link that carries only changes.
 //
 //	hub ◀──────── upstream ──────── link ───────▶ configuration ───────▶ xDS server ◀── istiod
-//	     delta, zstd, client         one for each  checks, keeps on disk   order of changes
-//	     certificate                 cluster       and publishes
+//	     delta, zstd, client                       checks, keeps on disk   order of changes
+//	     certificate                               and publishes
 //
 //	agent.go           the Agent: start and stop
 //	config.go          its settings
@@ -15,8 +15,7 @@
 //	link.go            the stream with the configuration of one cluster
 //	configuration.go   the desired state of a cluster: checked, stored, published
 //	lastknowngood.go   the file that survives a restart without a hub
-//	downstream.go      the xDS server for istiods, and for agents that have this one as their hub
-//	servedclusters.go  the clusters that this server knows
+//	downstream.go      the xDS server for istiods
 //	installation.go    gives the installer the objects for the API server
 //	report.go          tells the hub which objects the istiods use
 //	status.go          health and the agent's own status

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"log/slog"
 	"path/filepath"
 	"sync/atomic"
@@ -142,7 +141,7 @@ func (f *fleet) startHub(addr string) *hub {
 func (f *fleet) config(cluster intent.Path, hubs ...*hub) Config {
 	f.t.Helper()
 	c := DefaultConfig()
-	c.DataDir, c.HubClusters, c.Logger = f.t.TempDir(), []string{fleettest.ClusterPath(0).ClusterName()}, slog.New(slog.DiscardHandler)
+	c.DataDir, c.Logger = f.t.TempDir(), slog.New(slog.DiscardHandler)
 	c.XDSAddrs, c.HTTPAddr = []string{"127.0.0.1:0"}, "127.0.0.1:0"
 	for _, h := range hubs {
 		c.Hubs = append(c.Hubs, h.addr)
@@ -200,7 +199,7 @@ func mustStop(t testing.TB, r *Agent) {
 // waitInSync waits until an agent has the current configuration of its cluster.
 func (f *fleet) waitInSync(r *Agent, h *hub) {
 	f.t.Helper()
-	own := r.startedLinks()[0].configuration.cluster
+	own := r.link.Load().configuration.cluster
 	wait.True(f.t, "the agent is in sync", func() bool {
 		want, got := h.snapshots.Build(f.store.Set(), own), r.mirror.Snapshot(own)
 		return got != nil && versions(want) == versions(got)
@@ -224,26 +223,4 @@ func connectIstiod(t *testing.T, r *Agent) *xdstest.Istiod {
 	istiod := xdstest.NewIstiod(t.Context(), t, xdstest.Dial(t, r.XDSAddr().String()))
 	istiod.Ask("networking.istio.io/v1/VirtualService")
 	return istiod
-}
-
-// region returns the configuration of an agent of cluster 0 that is the hub for agents of
-// others.
-func (f *fleet) region(others []int, hubs ...*hub) Config {
-	f.t.Helper()
-	c := f.config(fleettest.ClusterPath(0), hubs...)
-	c.XDSTLSAddr = "127.0.0.1:0"
-	c.XDSCert, c.XDSKey = f.servers.ServerFiles()
-	for _, i := range others {
-		c.Clusters = append(c.Clusters, fleettest.ClusterPath(i).ClusterName())
-	}
-	return c
-}
-
-// regionRole returns the operation that lets the agent of cluster 0 have the configuration
-// of another cluster.
-func regionRole(t *testing.T, i int) intent.Op {
-	t.Helper()
-	return fleettest.PutOp(t, intent.Path(fmt.Sprint("/v2/role-bindings/region-", i)), &intent.RoleBindingSpec{
-		Role: intent.Edge, Cluster: fleettest.ClusterPath(i).ClusterName(), Subjects: []intent.Subject{{User: "spiffe://meshwright/edge/edge/c0"}},
-	})
 }

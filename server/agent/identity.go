@@ -14,7 +14,6 @@ import (
 	"sync/atomic"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/internal/atomicfile"
 )
@@ -25,8 +24,6 @@ type identity struct {
 	certificate *x509.Certificate
 	key         *ecdsa.PrivateKey
 	authorities []*x509.Certificate // issue the agents' certificates, and sign checkpoints
-	alternates  []*x509.Certificate // for the same key, from the earlier authorities
-	delegates   []tls.Certificate   // by which the agent identifies itself as a hub
 	tokenHash   string              // of the join token that the agent has used
 
 	// formerAuthorities count only for the stored configuration. An agent that has joined another store
@@ -40,16 +37,6 @@ const maxFormerAuthorities = 16
 // fileAuthorities returns the authorities that may have signed the stored configuration, the newest first.
 func (id *identity) fileAuthorities() []*x509.Certificate {
 	return slices.Concat(id.authorities, id.formerAuthorities)
-}
-
-// findDelegates pairs each certificate with its issuer.
-func (id *identity) findDelegates() (out []tls.Certificate) {
-	for _, c := range append([]*x509.Certificate{id.certificate}, id.alternates...) {
-		if i := slices.IndexFunc(id.authorities, func(a *x509.Certificate) bool { return isIssuer(a, c) }); i >= 0 {
-			out = append(out, tls.Certificate{Certificate: [][]byte{c.Raw, id.authorities[i].Raw}, PrivateKey: id.key, Leaf: c})
-		}
-	}
-	return out
 }
 
 // identityFile keeps the identity in one PEM file: the certificate, its key, and the
@@ -68,7 +55,6 @@ const (
 	tokenHeader   = "Join-Token-SHA256"
 
 	formerAuthorityBlock = "FORMER AUTHORITY"
-	alternateBlock       = "ALTERNATE CERTIFICATE"
 )
 
 // load reads the file. It returns no error if there is none yet.
@@ -84,13 +70,8 @@ func (f *identityFile) load() error {
 	if err != nil {
 		return fmt.Errorf("%s can't be used: %w: remove it, and start the agent with a new join token", f.path, err)
 	}
-	f.use(id)
-	return nil
-}
-
-func (f *identityFile) use(id *identity) {
-	id.delegates = id.findDelegates()
 	f.current.Store(id)
+	return nil
 }
 
 // expiration returns when the certificate expires, in Unix time, or 0 if there is none.
@@ -117,12 +98,6 @@ func parseIdentity(text []byte) (*identity, error) {
 				return nil, err
 			}
 			id.formerAuthorities = append(id.formerAuthorities, certificate)
-		case alternateBlock:
-			certificate, err := x509.ParseCertificate(block.Bytes)
-			if err != nil {
-				return nil, err
-			}
-			id.alternates = append(id.alternates, certificate)
 		case "CERTIFICATE":
 			certificate, err := x509.ParseCertificate(block.Bytes)
 			if err != nil {
@@ -159,9 +134,6 @@ func (f *identityFile) store(id *identity) error {
 	for _, authority := range id.authorities {
 		text = append(text, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: authority.Raw})...)
 	}
-	for _, alternate := range id.alternates {
-		text = append(text, pem.EncodeToMemory(&pem.Block{Type: alternateBlock, Bytes: alternate.Raw})...)
-	}
 	if old := f.current.Load(); old != nil {
 		former := slices.DeleteFunc(old.fileAuthorities(), func(c *x509.Certificate) bool { return slices.ContainsFunc(id.authorities, c.Equal) })
 		id.formerAuthorities = former[:min(len(former), maxFormerAuthorities)]
@@ -172,38 +144,23 @@ func (f *identityFile) store(id *identity) error {
 	if err := atomicfile.Write(f.path, text); err != nil {
 		return fmt.Errorf("store the agent's certificate: %w", err)
 	}
-	f.use(id)
+	f.current.Store(id)
 	_ = os.Remove(f.nextKeyPath()) // at worst the next certificate has the same key
 	return nil
 }
 
-// newIdentity returns the identity for the credentials that a hub has issued for a cluster. An agent may have
-// passed them on, so one of the keys with the trusted fingerprints must have signed the list of authorities,
-// and these must have issued each certificate.
-func newIdentity(c *agentpb.Credentials, cluster intent.Path, key *ecdsa.PrivateKey, tokenHash string, trusted []string) (*identity, error) {
+// newIdentity returns the identity for the credentials that a hub has issued for a cluster.
+func newIdentity(c *agentpb.Credentials, cluster intent.Path, key *ecdsa.PrivateKey, tokenHash string) (*identity, error) {
 	id := &identity{cluster: cluster, key: key, tokenHash: tokenHash}
 	var err error
 	if id.certificate, err = x509.ParseCertificate(c.Certificate); err != nil {
 		return nil, fmt.Errorf("the hub sent an invalid certificate: %w", err)
 	}
-	list := slices.Concat(c.Authorities...)
-	if id.authorities, err = x509.ParseCertificates(list); err != nil {
+	if id.authorities, err = x509.ParseCertificates(slices.Concat(c.Authorities...)); err != nil {
 		return nil, fmt.Errorf("the hub sent an invalid authority: %w", err)
 	}
-	if id.alternates, err = x509.ParseCertificates(slices.Concat(c.AlternateCertificates...)); err != nil {
-		return nil, fmt.Errorf("the hub sent an invalid certificate: %w", err)
-	}
-	for _, own := range append([]*x509.Certificate{id.certificate}, id.alternates...) {
-		isIssued := slices.ContainsFunc(id.authorities, func(a *x509.Certificate) bool { return isIssuer(a, own) })
-		if !isIssued || !key.PublicKey.Equal(own.PublicKey) || len(own.URIs) != 1 || own.URIs[0].String() != access.AgentName(cluster) {
-			return nil, errors.New("the hub sent a certificate that is not from its authorities, or not for this agent")
-		}
-	}
-	signers := slices.DeleteFunc(slices.Clone(id.authorities), func(a *x509.Certificate) bool { return !isPinned(a, trusted) })
-	if !slices.ContainsFunc(c.AuthoritySignatures, func(signature []byte) bool {
-		return access.VerifySignature(signers, access.AuthoritySignature, list, signature) == nil
-	}) {
-		return nil, errors.New("the hub sent a list of authorities that no known authority has signed")
+	if len(id.authorities) == 0 || !key.PublicKey.Equal(id.certificate.PublicKey) {
+		return nil, errors.New("the hub sent no authority, or a certificate for another key")
 	}
 	return id, nil
 }

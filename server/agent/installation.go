@@ -13,7 +13,6 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/clusters/installer"
 	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/internal/backoff"
@@ -42,7 +41,7 @@ type installation struct {
 }
 
 // startInstallation applies the objects of the agent's own cluster until ctx ends, if the agent has
-// permissions there. It must be called before the links run.
+// permissions there. It must be called before the link runs.
 func (a *Agent) startInstallation(ctx context.Context, own *configuration) error {
 	if a.config.Kubernetes == nil {
 		a.log.Info("the agent has no Kubernetes credentials, and only relays")
@@ -207,7 +206,7 @@ func (in *installation) hasLaggingIstiod() bool {
 		})
 	}
 	return slices.ContainsFunc(in.istiods().Connections, func(c response.ConnectionStatus) bool {
-		return c.Protocol != clusters.AgentProtocol && slices.ContainsFunc(c.Types, isLagging)
+		return slices.ContainsFunc(c.Types, isLagging)
 	})
 }
 

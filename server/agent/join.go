@@ -159,7 +159,7 @@ func (j *joiner) exchangeToken(ctx context.Context, token string) error {
 			return err
 		}
 		cluster, _ := access.ParseJoinToken(token)
-		id, err := newIdentity(credentials, cluster, key, hashToken(token), []string{pin})
+		id, err := newIdentity(credentials, cluster, key, hashToken(token))
 		if err != nil {
 			return err
 		}

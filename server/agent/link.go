@@ -37,7 +37,6 @@ func (l *link) run(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		l.upstream.setLink(l.configuration.cluster.ClusterName(), conn)
 		wasServed, err := l.follow(ctx, conn)
 		if ctx.Err() != nil {
 			l.upstream.release(conn)
@@ -71,8 +70,7 @@ func needsUpdateAgain(err error) bool {
 // follow opens a stream, and applies its updates until it ends. wasServed says that the
 // hub has sent an update which the agent does not need again.
 func (l *link) follow(ctx context.Context, conn *grpc.ClientConn) (wasServed bool, err error) {
-	ctx, cancel := context.WithCancel(metadata.AppendToOutgoingContext(ctx,
-		checkpoint.VersionKey, checkpoint.Version, checkpoint.ClusterKey, l.configuration.cluster.ClusterName()))
+	ctx, cancel := context.WithCancel(metadata.AppendToOutgoingContext(ctx, checkpoint.VersionKey, checkpoint.Version))
 	defer cancel()
 	stream, err := discovery.NewAggregatedDiscoveryServiceClient(conn).DeltaAggregatedResources(ctx)
 	if err != nil {

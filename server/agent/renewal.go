@@ -138,7 +138,7 @@ func (r *renewer) renew(ctx context.Context, old *identity, isRefused bool) erro
 		if err != nil {
 			return err
 		}
-		id, err := newIdentity(credentials, old.cluster, key, old.tokenHash, r.upstream.trust.fingerprints())
+		id, err := newIdentity(credentials, old.cluster, key, old.tokenHash)
 		if err != nil {
 			return err
 		}

@@ -18,7 +18,7 @@ import (
 func (a *Agent) compareReplicas(ctx context.Context, reader *istiod.Reader, snap *snapshot.Snapshot) (report *agentpb.ReportRequest, ackErr, readErr error) {
 	status, readsBack := a.downstream.tracker.Status(snap.Cluster), len(a.config.Istiods.URLs) > 0
 	var revisions []string
-	for _, c := range istiodsOf(status) {
+	for _, c := range status.Connections {
 		revisions = append(revisions, c.Revision)
 	}
 	ackErr = checkAcknowledgments(status, snap, readsBack)

@@ -19,12 +19,12 @@ func (a *Agent) report(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	own := a.downstream.configurations[a.identity.current.Load().cluster]
+	own := a.link.Load().configuration
 	sender := &reportSender{upstream: a.upstream, observer: a.observer}
 	failure := ""
 	for backoff.Sleep(ctx, reportInterval) {
 		current := own.latest()
-		refusal := a.startedLinks()[0].status.lastRefusal()
+		refusal := a.link.Load().status.lastRefusal()
 		if current == nil {
 			if refusal != "" { // the next round tries again
 				_ = sender.send(ctx, &agentpb.ReportRequest{Cluster: own.cluster.ClusterName(), Refusal: refusal}, time.Time{})
@@ -42,7 +42,7 @@ func (a *Agent) report(ctx context.Context) error {
 		next.Version, next.AckError, next.ReadError = current.snap.Summary().XDSHash(), errorText(ackErr), errorText(err)
 		next.Refusal, next.ClockSkewSeconds = refusal, a.clock.skewSeconds()
 		a.installation.addTo(next)
-		if err := sender.send(ctx, next, a.clusterStatus(a.startedLinks()[0]).Since); err != nil && ctx.Err() == nil {
+		if err := sender.send(ctx, next, a.clusterStatus(a.link.Load()).Since); err != nil && ctx.Err() == nil {
 			a.log.Debug("a report could not be sent, the agent tries again", "error", reasonOf(err))
 		}
 	}

@@ -69,7 +69,7 @@ func (s *reportSender) send(ctx context.Context, report *agentpb.ReportRequest, 
 }
 
 func (s *reportSender) call(ctx context.Context, request *agentpb.ReportRequest) (answer *agentpb.ReportResponse, err error) {
-	err = s.upstream.callHubOf(ctx, request.Cluster, func(ctx context.Context, conn *grpc.ClientConn) (err error) {
+	err = s.upstream.call(ctx, func(ctx context.Context, conn *grpc.ClientConn) (err error) {
 		answer, err = agentpb.NewReportsClient(conn).Report(ctx, request)
 		return err
 	})

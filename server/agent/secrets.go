@@ -3,7 +3,6 @@ package agent
 import (
 	"errors"
 	"io/fs"
-	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -11,13 +10,12 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/internal/atomicfile"
-	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
 // errSecretsWithheld says why an agent that takes Secrets has not got them.
-var errSecretsWithheld = errors.New("the agent's hub is another agent, which never gets this cluster's Secrets: " +
-	"name Meshwright's nodes in --hub, or create the Secrets in the cluster and refer to them by credentialName")
+var errSecretsWithheld = errors.New("the agent stored its configuration without Secrets, before it had Kubernetes permissions: " +
+	"check that it reaches a hub")
 
 // missingSecrets returns an error if the cluster has Secrets that the agent has not got. Those in the
 // API server must then stay.
@@ -26,21 +24,6 @@ func (v *version) missingSecrets() error {
 		return errSecretsWithheld
 	}
 	return nil
-}
-
-// withoutStaleSecrets adds the removal of all Secrets to an update that changes their version and does not
-// bring them, as that of another agent does. The rest of the update can then be applied.
-func withoutStaleSecrets(old *snapshot.Snapshot, next snapshot.Description, updates map[resource.TypeID]snapshot.TypeUpdate) map[resource.TypeID]snapshot.TypeUpdate {
-	if _, hasSecrets := updates[resource.Secret]; hasSecrets || old == nil || old.TypeVersion(resource.Secret) == next.SecretsVersion {
-		return updates
-	}
-	var removal snapshot.TypeUpdate
-	for o := range old.Resources(resource.Secret).All() {
-		removal.Removed = append(removal.Removed, o.FullName())
-	}
-	all := map[resource.TypeID]snapshot.TypeUpdate{resource.Secret: removal}
-	maps.Copy(all, updates)
-	return all
 }
 
 // removeStoredSecrets removes the Secrets from all stored configurations but that of the agent's own

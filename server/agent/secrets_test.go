@@ -83,7 +83,9 @@ func storesKey(t *testing.T, c Config) (found bool) {
 // gets its other objects.
 func TestWhoGetsSecrets(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
-	f.store.MustApply(t, outboundWithKey(t, "first"), regionRole(t, 1))
+	f.store.MustApply(t, outboundWithKey(t, "first"), fleettest.PutOp(t, "/v2/role-bindings/other", &intent.RoleBindingSpec{
+		Role: intent.Edge, Cluster: "edge/c1", Subjects: []intent.Subject{{User: access.AgentName(fleettest.ClusterPath(0))}},
+	}))
 	h := f.startHub("")
 	c := withKubernetes(t, f.config(fleettest.ClusterPath(1), h))
 	c.XDSTLSAddr = "127.0.0.1:0"
@@ -112,10 +114,9 @@ func TestWhoGetsSecrets(t *testing.T) {
 		"the cluster's agent":                {dial(h.addr, agentOf(1)), []string{namespaces, secrets}},
 		"another agent with the role edge":   {dial(h.addr, agentOf(0)), []string{namespaces}},
 		"a certificate of another authority": {dial(h.addr, f.servers.EdgeCertificate("edge/c1")), []string{namespaces}},
-		"the cluster's agent at an agent":    {dial(own.XDSTLSAddr().String(), agentOf(1)), []string{namespaces}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			ctx := metadata.AppendToOutgoingContext(t.Context(), checkpoint.VersionKey, checkpoint.Version, checkpoint.ClusterKey, "edge/c1")
+			ctx := metadata.AppendToOutgoingContext(t.Context(), checkpoint.VersionKey, checkpoint.Version)
 			stream := xdstest.NewDelta(ctx, t, test.client)
 			stream.Ask(checkpoint.TypeURL, map[string]string{namespaces: "", secrets: ""})
 			var got []string
@@ -129,6 +130,7 @@ func TestWhoGetsSecrets(t *testing.T) {
 	}
 	for name, client := range map[string]discovery.AggregatedDiscoveryServiceClient{
 		"a plain xDS client of the hub": dial(h.addr, agentOf(1)), "an istiod of the agent": xdstest.Dial(t, own.XDSAddr().String()),
+		"a TLS client of the agent": dial(own.XDSTLSAddr().String(), agentOf(1)),
 	} {
 		t.Run(name, func(t *testing.T) {
 			istiod := xdstest.NewIstiod(t.Context(), t, client)
@@ -202,7 +204,10 @@ func TestSecretsNeedRights(t *testing.T) {
 	var shown bytes.Buffer
 	applying := withKubernetes(t, relaying)
 	applying.Logger = slog.New(slog.NewJSONHandler(&shown, &slog.HandlerOptions{Level: slog.LevelDebug}))
+	h.stop()
 	a := startAgent(t, applying)
+	waitForStatus(t, a, "the agent says that it lacks Secrets", `"missingSecrets":"`+errSecretsWithheld.Error())
+	h = f.startHub(h.addr)
 	wait.True(t, "the agent has the Secret", func() bool { return ownVersion(a).missingSecrets() == nil })
 	checkBundle(t, a, f.waitForBundle(a, h), "Namespace Secret")
 	metrics, err := process.Get("http://" + a.HTTPAddr().String() + "/metrics")
@@ -230,38 +235,4 @@ func TestSecretsNeedRights(t *testing.T) {
 	if !a.mirror.IsReady() || storesKey(t, relaying) {
 		t.Errorf("without rights and without a hub, the agent is ready: %t, and stores the key: %t", a.mirror.IsReady(), storesKey(t, relaying))
 	}
-}
-
-// TestSecretsBehindAgent moves an agent from a hub to another agent, and back. It keeps its Secrets as
-// long as they are current, and then gets all other objects and says what it lacks.
-func TestSecretsBehindAgent(t *testing.T) {
-	f := newFleet(t, fleettest.Fleet(t, 2))
-	f.store.MustApply(t, outboundWithKey(t, "first"), regionRole(t, 1))
-	h := f.startHub("")
-	parent := withKubernetes(t, f.region([]int{1}, h))
-	direct := withKubernetes(t, f.config(fleettest.ClusterPath(1), h))
-	behind := direct
-	behind.Hubs = []string{f.startInSync(parent, h).XDSTLSAddr().String()}
-	mustStop(t, f.startInSync(direct, h))
-
-	a := startAgent(t, behind)
-	f.store.MustApply(t, route(t, 1, "first"))
-	checkBundle(t, a, f.waitForBundle(a, h), "Namespace Secret")
-
-	f.store.MustApply(t, outboundWithKey(t, "second"))
-	checkBundle(t, a, f.waitForBundle(a, h)[:1], "Namespace")
-	waitForStatus(t, a, "the agent says that it lacks Secrets", `"missingSecrets":"`+errSecretsWithheld.Error())
-
-	onlySecret := outboundWithKey(t, "second")
-	onlySecret.Object.Spec.(*intent.OutboundSpec).TLS.CACertificate = base64.StdEncoding.EncodeToString([]byte(testfile.Read(t, f.servers.CAFile)))
-	f.store.MustApply(t, onlySecret)
-	f.waitForBundle(a, h)
-	if storesKey(t, parent) {
-		t.Error("the agent in between stores a private key of another cluster")
-	}
-
-	mustStop(t, a)
-	a = startAgent(t, direct)
-	wait.True(t, "the agent has the Secrets again", func() bool { return !strings.Contains(statusOf(t, a), "missingSecrets") })
-	checkBundle(t, a, f.waitForBundle(a, h), "Namespace Secret")
 }

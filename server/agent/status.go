@@ -60,17 +60,17 @@ func (s *linkStatus) lastRefusal() string {
 	return s.refusal
 }
 
-// clusterStatus is a cluster's entry at /status.
+// clusterStatus is the response of /status.
 type clusterStatus struct {
 	Cluster     string    `json:"cluster"` // provider/cluster
 	Connected   bool      `json:"connected"`
-	Since       time.Time `json:"since,omitzero"`      // of Connected
-	Reason      string    `json:"reason,omitempty"`    // why no hub serves the agent
-	Timeline    string    `json:"timeline,omitempty"`  // of the revision
-	Revision    uint64    `json:"revision"`            // of the configuration that the cluster has
-	Resources   int       `json:"resources"`           // that the cluster has
-	HeldBack    string    `json:"heldBack,omitempty"`  // why an update was refused
-	Certificate time.Time `json:"certificateNotAfter"` // when the agent's certificate expires
+	Since       time.Time `json:"since,omitzero"`               // of Connected
+	Reason      string    `json:"reason,omitempty"`             // why no hub serves the agent
+	Timeline    string    `json:"timeline,omitempty"`           // of the revision
+	Revision    uint64    `json:"revision"`                     // of the configuration that the cluster has
+	Resources   int       `json:"resources"`                    // that the cluster has
+	HeldBack    string    `json:"heldBack,omitempty"`           // why an update was refused
+	Certificate time.Time `json:"certificateNotAfter,omitzero"` // when the agent's certificate expires
 
 	MissingSecrets string `json:"missingSecrets,omitempty"` // why the agent can't apply the cluster's Secrets
 }
@@ -98,8 +98,8 @@ func (a *Agent) unreadyReason() string {
 	if err := a.joiner.lastFailure(); err != nil {
 		reasons = append(reasons, err.Error())
 	}
-	if links := a.startedLinks(); len(links) > 0 {
-		own := a.clusterStatus(links[0])
+	if l := a.link.Load(); l != nil {
+		own := a.clusterStatus(l)
 		if own.HeldBack != "" {
 			reasons = append(reasons, own.HeldBack)
 		}
@@ -129,11 +129,11 @@ func (a *Agent) newHandler(gatherer prometheus.Gatherer) http.Handler {
 		answer(w, http.StatusOK, map[string]string{"status": "ready"})
 	})
 	mux.HandleFunc("GET /status", func(w http.ResponseWriter, _ *http.Request) {
-		clusters := []clusterStatus{}
-		for _, l := range a.startedLinks() {
-			clusters = append(clusters, a.clusterStatus(l))
+		var current clusterStatus
+		if l := a.link.Load(); l != nil {
+			current = a.clusterStatus(l)
 		}
-		answer(w, http.StatusOK, map[string]any{"clusters": clusters})
+		answer(w, http.StatusOK, current)
 	})
 	mux.Handle("GET /metrics", promhttp.HandlerFor(gatherer, promhttp.HandlerOpts{}))
 	return mux

@@ -1,10 +1,9 @@
 package agent
 
 import (
-	"sync"
+	"sync/atomic"
 	"time"
 
-	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/snapshot"
 )
 
@@ -12,20 +11,14 @@ import (
 // gRPC waits for up to two minutes between two attempts to connect.
 const reconnectTime = 3 * time.Minute
 
-// storedSnapshots returns the agent's [server.Config.PreviousSnapshot]. It must be called before the links
-// start. A hub often has news for a restarted agent before its istiods are back, and these then still have
+// storedSnapshot returns the agent's [server.Config.PreviousSnapshot]. It must be called before the link
+// starts. A hub often has news for a restarted agent before its istiods are back, and these then still have
 // the configuration from the disk.
-func storedSnapshots(configurations map[intent.Path]*configuration) func(*snapshot.Snapshot) *snapshot.Snapshot {
-	var stored sync.Map
-	for cluster, c := range configurations {
-		if v := c.latest(); v != nil {
-			stored.Store(cluster, v.snap)
-		}
+func storedSnapshot(c *configuration) func(*snapshot.Snapshot) *snapshot.Snapshot {
+	var stored atomic.Pointer[snapshot.Snapshot]
+	if v := c.latest(); v != nil {
+		stored.Store(v.snap)
 	}
-	time.AfterFunc(reconnectTime, stored.Clear)
-	return func(current *snapshot.Snapshot) *snapshot.Snapshot {
-		value, _ := stored.Load(current.Cluster)
-		snap, _ := value.(*snapshot.Snapshot)
-		return snap
-	}
+	time.AfterFunc(reconnectTime, func() { stored.Store(nil) })
+	return func(*snapshot.Snapshot) *snapshot.Snapshot { return stored.Load() }
 }

@@ -1,7 +1,6 @@
 package agent
 
 import (
-	"fmt"
 	"io"
 	"net"
 	"os"
@@ -135,7 +134,7 @@ func TestReconnectCost(t *testing.T) {
 				store = store.Recovered()
 			}
 			f := newFleet(t, store)
-			for ops := range slices.Chunk(append(ops, regionRole(t, 1)), intent.MaxOps) {
+			for ops := range slices.Chunk(ops, intent.MaxOps) {
 				f.store.MustApply(t, ops...)
 			}
 			h := f.startHub("")
@@ -146,21 +145,13 @@ func TestReconnectCost(t *testing.T) {
 					return err == nil && f.storeReport(h)()
 				})
 			})
-			for i, via := range []string{"another node", "another agent"} {
-				t.Run(via, func(t *testing.T) {
-					f.store.MustApply(t, fleettest.PutOp(t, fleettest.IstioResourcePath(0, 20_000+i), fleettest.IstioResourceSpec(fmt.Sprint("elsewhere", i), 0)))
-					other := f.waitBuilt(f.startHub(""), fleettest.ClusterPath(1))
-					addr := other.addr
-					if via == "another agent" {
-						parent := startAgent(t, f.region([]int{1}, other))
-						wait.True(t, "the other agent has the configuration", func() bool { return parent.mirror.Snapshot(fleettest.ClusterPath(1)) != nil })
-						addr = parent.XDSTLSAddr().String()
-					}
-					if got := connectionCost(t, c, addr, f.storeReport(other)); got.messages > 2000 || got.wire > 8000 {
-						t.Errorf("a reconnect without news costs %+v", got)
-					}
-				})
-			}
+			t.Run("another node", func(t *testing.T) {
+				f.store.MustApply(t, fleettest.PutOp(t, fleettest.IstioResourcePath(0, 20_000), fleettest.IstioResourceSpec("elsewhere", 0)))
+				other := f.waitBuilt(f.startHub(""), fleettest.ClusterPath(1))
+				if got := connectionCost(t, c, other.addr, f.storeReport(other)); got.messages > 2000 || got.wire > 8000 {
+					t.Errorf("a reconnect without news costs %+v", got)
+				}
+			})
 			t.Run("news of one type", func(t *testing.T) {
 				for _, host := range []string{"new", "changed"} {
 					f.store.MustApply(t, rawObject(t, resource.HTTPRoute, `{"hostnames":["`+host+`.example"]}`))

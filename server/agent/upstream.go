@@ -29,7 +29,7 @@ const (
 	maxMessageSize = 256 << 20
 )
 
-// upstream is the connection to a hub. All links and calls but joins share it. Agents begin with a
+// upstream is the connection to a hub. The link and all calls but joins share it. Agents begin with a
 // random one of several hubs, which spreads them, and go on to the next when one fails.
 //
 // The timeouts are short at first, so that a silent hub costs little time. Each failure doubles
@@ -42,18 +42,17 @@ type upstream struct {
 
 	mu       sync.Mutex // guards the rest
 	conn     *grpc.ClientConn
-	next     int                         // index in hubs
-	users    map[*grpc.ClientConn]int    // of each open connection
-	links    map[string]*grpc.ClientConn // the last connection of each cluster's link, which may be closed
-	failures int                         // since a hub last served the agent
+	next     int                      // index in hubs
+	users    map[*grpc.ClientConn]int // of each open connection
+	failures int                      // since a hub last served the agent
 }
 
 func newUpstream(c Config, identity *identityFile, traffic stats.Handler) *upstream {
 	hubs := slices.Clone(c.Hubs)
 	rand.Shuffle(len(hubs), func(i, j int) { hubs[i], hubs[j] = hubs[j], hubs[i] })
 	u := &upstream{
-		hubs: hubs, trust: &hubTrust{identity: identity, clusters: c.HubClusters, clock: &hubClock{local: c.now}}, initialTimeout: c.connectTimeout,
-		users: map[*grpc.ClientConn]int{}, links: map[string]*grpc.ClientConn{},
+		hubs: hubs, trust: &hubTrust{identity: identity}, initialTimeout: c.connectTimeout,
+		users: map[*grpc.ClientConn]int{},
 		options: []grpc.DialOption{
 			grpc.WithDefaultCallOptions(grpc.UseCompressor(server.Compressor), grpc.MaxCallRecvMsgSize(maxMessageSize)),
 			grpc.WithStatsHandler(traffic),
@@ -112,36 +111,10 @@ func (u *upstream) connection() (*grpc.ClientConn, error) {
 	return u.conn, nil
 }
 
-// setLink records the connection of a cluster's link.
-func (u *upstream) setLink(cluster string, conn *grpc.ClientConn) {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	u.links[cluster] = conn
-}
-
-// connectionOf returns the connection of a cluster's link if it is open, and otherwise that to the
-// current hub. The caller must release it.
-func (u *upstream) connectionOf(cluster string) (*grpc.ClientConn, error) {
-	u.mu.Lock()
-	if conn := u.links[cluster]; u.users[conn] > 0 {
-		defer u.mu.Unlock()
-		u.users[conn]++
-		return conn, nil
-	}
-	u.mu.Unlock()
-	return u.connection()
-}
-
 // call runs a unary call on the connection to the current hub. Its timeout includes the time to
 // connect.
 func (u *upstream) call(ctx context.Context, invoke func(context.Context, *grpc.ClientConn) error) error {
-	return u.callHubOf(ctx, "", invoke)
-}
-
-// callHubOf is like call, but prefers the hub that serves a cluster. A link stays with its hub when
-// another link goes on to the next one, and that hub may be down or have another store.
-func (u *upstream) callHubOf(ctx context.Context, cluster string, invoke func(context.Context, *grpc.ClientConn) error) error {
-	conn, err := u.connectionOf(cluster)
+	conn, err := u.connection()
 	if err != nil {
 		return err
 	}
@@ -200,8 +173,7 @@ func (u *upstream) release(conn *grpc.ClientConn) {
 }
 
 // abandon makes the next connection one to another hub, because this one has failed for the
-// caller. It stays open as long as others use it: a hub may refuse one cluster and serve the
-// rest.
+// caller. It stays open as long as calls use it.
 func (u *upstream) abandon(conn *grpc.ClientConn) {
 	u.mu.Lock()
 	defer u.mu.Unlock()

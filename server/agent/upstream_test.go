@@ -4,12 +4,9 @@ import (
 	"io"
 	"net"
 	"path/filepath"
-	"slices"
-	"strings"
 	"testing"
 	"time"
 
-	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
@@ -71,29 +68,6 @@ func TestJoinPassesOtherStore(t *testing.T) {
 	next.waitHeld(a, timeline.ErrUnrelated, before)
 }
 
-// TestReportFollowsLink checks that a cluster's reports go to the hub that serves it, although the
-// agent's next connection is to a hub that is down.
-func TestReportFollowsLink(t *testing.T) {
-	t.Parallel()
-	f := newFleet(t, fleettest.Fleet(t, 2))
-	cluster, h := fleettest.ClusterPath(1), f.startHub("")
-	c := f.config(cluster, h)
-	c.Hubs = append(c.Hubs, process.FreeAddr(t))
-	a := f.startInSync(c, h)
-	// The link of a refused cluster does the same, but soon returns, and a report could pass by chance.
-	conn, err := a.upstream.connectionOf(cluster.ClusterName())
-	if err != nil {
-		t.Fatal(err)
-	}
-	a.upstream.abandon(conn)
-	a.upstream.release(conn)
-	putRoutes(t, f, "after", 1, 1)
-	hash := h.snapshots.Build(f.store.Set(), cluster).Summary().XDSHash()
-	wait.True(t, "the hub has a report on the change", func() bool {
-		return slices.ContainsFunc(h.tracker.TakeAcknowledgments(), func(a intent.Acknowledgment) bool { return a.Agent != nil && a.Version == hash })
-	})
-}
-
 // TestUnreadyHub checks that an agent goes on with another hub when one does not become ready.
 func TestUnreadyHub(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
@@ -108,16 +82,11 @@ func TestUnreadyHub(t *testing.T) {
 // TestHubBehind checks that an agent does not stay with a hub that is behind it.
 func TestHubBehind(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
-	f.store.MustApply(t, regionRole(t, 1))
-	h, current := f.startHub(""), f.startHub("")
-	region := startAgent(t, f.region([]int{1}, h))
-	wait.True(t, "both clusters have their configuration", func() bool { return strings.Count(statusOf(t, region), `"revision":0`) == 0 })
-	h.stop()
+	behind, current := f.withStore(f.store.Copy()).startHub("").addr, f.startHub("")
 	putRoutes(t, f, "second", 1, 1)
 	c := f.config(fleettest.ClusterPath(1), current)
 	r := f.startInSync(c, current)
 	mustStop(t, r)
-	behind := region.XDSTLSAddr().String()
 	c.Hubs = []string{behind, behind, behind, current.addr} // it most likely begins with the one that is behind
 	r = startAgent(t, c)
 	putRoutes(t, f, "third", 1, 1)
@@ -142,30 +111,6 @@ func TestHubCutOff(t *testing.T) {
 	r = startAgent(t, c)
 	waitForStatus(t, r, "the other hub serves the agent", `"connected":true`)
 	f.startInSync(f.config(fleettest.ClusterPath(0), cutOff), cutOff)
-}
-
-// TestRefusedCluster checks that an agent which may not have one of its clusters any more
-// still serves the others without interruption.
-func TestRefusedCluster(t *testing.T) {
-	f := newFleet(t, fleettest.Fleet(t, 2))
-	f.store.MustApply(t, regionRole(t, 1))
-	h := f.startHub("")
-	r := startAgent(t, f.region([]int{1}, h))
-	wait.True(t, "both clusters are connected", func() bool { return strings.Count(statusOf(t, r), `"connected":true`) == 2 })
-	own := func() time.Time {
-		s := r.startedLinks()[0].status
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		return s.since
-	}
-	since := own()
-	f.store.MustApply(t, fleettest.RemoveOp("/v2/role-bindings/region-1"))
-	waitForStatus(t, r, "one cluster is refused", "the role edge")
-	f.store.MustApply(t, regionRole(t, 1))
-	wait.True(t, "both clusters are connected again", func() bool { return strings.Count(statusOf(t, r), `"connected":true`) == 2 })
-	if own() != since {
-		t.Error("the other cluster was interrupted")
-	}
 }
 
 // startSlowLink starts a proxy that delays everything to and from an address, as a link with a

@@ -5,7 +5,6 @@ import (
 	"crypto/elliptic"
 	"crypto/x509"
 	"errors"
-	"slices"
 
 	"google.golang.org/grpc/codes"
 
@@ -74,21 +73,6 @@ func (s *Server) issue(set *state.Set, a *applicant) (*agentpb.Credentials, erro
 	credentials := &agentpb.Credentials{Cluster: cluster.ClusterName(), Certificate: certificate.Raw}
 	for _, c := range authority.Certificates {
 		credentials.Authorities = append(credentials.Authorities, c.Raw)
-	}
-	for i, signer := range authority.Signers() {
-		signature, err := signer.Sign(access.AuthoritySignature, slices.Concat(credentials.Authorities...))
-		if err != nil {
-			return nil, err
-		}
-		credentials.AuthoritySignatures = append(credentials.AuthoritySignatures, signature)
-		if i == 0 || !start.Before(signer.Certificates[0].NotAfter) {
-			continue
-		}
-		alternate, err := signer.IssueEdgeCertificate(cluster.ClusterName(), key, start)
-		if err != nil {
-			return nil, err
-		}
-		credentials.AlternateCertificates = append(credentials.AlternateCertificates, alternate.Raw)
 	}
 	return credentials, nil
 }

@@ -51,7 +51,7 @@ type Server struct {
 
 // A peer may be refused this often at once, and then once in each interval. An agent that is
 // refused stops, so only mistakes and attacks get here. The limit spares the log, and never stops a good
-// credential: behind a load balancer or another agent, all agents have the address of the attacker.
+// credential: behind a load balancer or a proxy, all agents have the address of the attacker.
 const (
 	maxRefusals     = 10
 	refusalInterval = 10 * time.Second

@@ -204,7 +204,7 @@ func TestJoin(t *testing.T) {
 	}
 }
 
-// TestForwardedJoin lets an agent that passes a request on use it for its own key, and for another cluster.
+// TestForwardedJoin lets somebody who has seen a request use it for another key, and for another cluster.
 func TestForwardedJoin(t *testing.T) {
 	h := newHub(t)
 	shared, _ := h.sharedToken()

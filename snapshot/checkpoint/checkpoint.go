@@ -21,11 +21,10 @@ import (
 
 // Terms are the parts of a checkpoint that can change while the cluster's resources stay the same.
 type Terms struct {
-	Timeline              string          // the ID of the store's timeline
-	TimelineStart         intent.Revision // snapshots of earlier revisions are not of that timeline; 0 in an agent
-	Accepted              time.Time       // see agentpb.Checkpoint
-	CertificatesValidFrom time.Time       // zero: none are revoked
-	Authority             *intent.Object  // that signs the checkpoints; nil in an agent
+	Timeline      string          // the ID of the store's timeline
+	TimelineStart intent.Revision // snapshots of earlier revisions are not of that timeline
+	Accepted      time.Time       // see agentpb.Checkpoint
+	Authority     *intent.Object  // that signs the checkpoints
 }
 
 // New returns the checkpoint of a snapshot, for an agent that knows some types. revision is the
@@ -38,9 +37,6 @@ func New(snap *snapshot.Snapshot, types resource.TypeMask, line timeline.Timelin
 	if !terms.Accepted.IsZero() {
 		c.AcceptedAt = timestamppb.New(terms.Accepted)
 	}
-	if !terms.CertificatesValidFrom.IsZero() {
-		c.CertificatesValidFrom = timestamppb.New(terms.CertificatesValidFrom)
-	}
 	d, hash := snap.Description(), sha256.New()
 	c.Delivery, c.HasAmbientPods, c.SecretsVersion = string(d.Delivery), d.HasAmbientPods, d.SecretsVersion
 	for _, t := range resource.Types {
@@ -49,7 +45,6 @@ func New(snap *snapshot.Snapshot, types resource.TypeMask, line timeline.Timelin
 			continue
 		}
 		if !types.Has(t.ID) && t.ID != resource.Secret {
-			c.OmittedTypes = append(c.OmittedTypes, t.GroupKind())
 			continue
 		}
 		c.Types = append(c.Types, t.GroupKind())
@@ -65,18 +60,6 @@ func hashLine(snap *snapshot.Snapshot, t *resource.Type) []byte {
 	return []byte(t.GroupKind() + " " + snap.TypeVersion(t.ID) + "\n")
 }
 
-// TermsOf returns the terms in a checkpoint.
-func TermsOf(c *agentpb.Checkpoint) Terms {
-	terms := Terms{Timeline: c.GetTimeline().GetId()}
-	if c.AcceptedAt != nil {
-		terms.Accepted = c.AcceptedAt.AsTime()
-	}
-	if c.CertificatesValidFrom != nil {
-		terms.CertificatesValidFrom = c.CertificatesValidFrom.AsTime()
-	}
-	return terms
-}
-
 // DescriptionOf returns the description of the snapshot that a checkpoint was made of.
 func DescriptionOf(c *agentpb.Checkpoint) snapshot.Description {
 	return snapshot.Description{Delivery: intent.Delivery(c.Delivery), HasAmbientPods: c.HasAmbientPods, SecretsVersion: c.SecretsVersion}
@@ -84,24 +67,6 @@ func DescriptionOf(c *agentpb.Checkpoint) snapshot.Description {
 
 // ErrReplaced says that there is a newer snapshot already, and no checkpoint of this one.
 var ErrReplaced = errors.New("there is a newer configuration already")
-
-// ErrUnknownType says that a hub of a newer release has resources that this release can't
-// have.
-var ErrUnknownType = errors.New("this release of the agent does not know a type that the cluster should have, and has to be upgraded")
-
-// ErrOmittedType says that a checkpoint was made for an agent that knows fewer types.
-var ErrOmittedType = errors.New("the agent's hub is an agent that does not pass on a type which the cluster should have, and has to be upgraded")
-
-// CheckComplete returns [ErrOmittedType] if a checkpoint omits a type that this release knows. It is
-// not for a stored checkpoint, which may be from before an upgrade.
-func CheckComplete(c *agentpb.Checkpoint) error {
-	for _, t := range resource.Types {
-		if slices.Contains(c.OmittedTypes, t.GroupKind()) {
-			return fmt.Errorf("%w: %s", ErrOmittedType, t.GroupKind())
-		}
-	}
-	return nil
-}
 
 // Match returns an error unless a snapshot has exactly the resources that a checkpoint
 // describes. It may lack all Secrets, see [snapshot.Snapshot.LacksSecrets].
@@ -114,7 +79,7 @@ func Match(c *agentpb.Checkpoint, snap *snapshot.Snapshot) error {
 		group, kind, _ := strings.Cut(name, "/")
 		t, known := resource.TypeByGroupKind(group, kind)
 		if !known {
-			return fmt.Errorf("%w: %s", ErrUnknownType, name)
+			return fmt.Errorf("this release of the agent does not know the type %s: upgrade the agent", name)
 		}
 		hash.Write(hashLine(snap, t))
 	}

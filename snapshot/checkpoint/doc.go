@@ -18,15 +18,9 @@ const ListTypeURL = "list"
 // after a collision the agent asks for everything.
 func ShortVersion(version string) string { return version[:min(len(version), 8)] }
 
-// These are the keys of gRPC metadata of an agent's stream.
-const (
-	// VersionKey marks the stream of an agent. An agent sends the versions of the link that
-	// it speaks, separated by commas. The hub answers with the one that they use.
-	VersionKey = "meshwright-agent-version"
-	// ClusterKey has the cluster whose configuration an agent asks for, provider/cluster.
-	// Without it the agent gets that of the cluster in its certificate.
-	ClusterKey = "meshwright-cluster"
-)
+// VersionKey is the gRPC metadata that marks the stream of an agent. An agent sends the versions of the
+// link that it speaks, separated by commas. The hub answers with the one that they use.
+const VersionKey = "meshwright-agent-version"
 
 // Version is the version of the link that this release speaks.
 const Version = "1"

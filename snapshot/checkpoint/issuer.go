@@ -15,7 +15,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// Issuer makes the checkpoints of a hub that has a store.
+// Issuer makes the checkpoints of a hub.
 type Issuer struct {
 	Store       interface{ Set() *state.Set }
 	Authorities *access.AuthorityCache
@@ -26,16 +26,15 @@ type Issuer struct {
 func (i *Issuer) Terms(snap *snapshot.Snapshot) Terms {
 	set := i.Store.Set()
 	return Terms{
-		Timeline:              set.Timeline().ID,
-		TimelineStart:         set.Timeline().Start,
-		Accepted:              set.AcceptedAt(snap.Cluster),
-		CertificatesValidFrom: set.AgentCertificatesValidFrom(snap.Cluster),
-		Authority:             set.Get(intent.AgentAuthorityPath),
+		Timeline:      set.Timeline().ID,
+		TimelineStart: set.Timeline().Start,
+		Accepted:      set.AcceptedAt(snap.Cluster),
+		Authority:     set.Get(intent.AgentAuthorityPath),
 	}
 }
 
 // Checkpoint returns the signed checkpoint of a snapshot, which is built from a revision of
-// the store, for an agent that knows some types.
+// the store, for an agent that knows some types. It returns [ErrReplaced] if the store has started another timeline.
 func (i *Issuer) Checkpoint(snap *snapshot.Snapshot, types resource.TypeMask, revision intent.Revision, terms Terms) (*agentpb.SignedCheckpoint, error) {
 	set := i.Store.Set()
 	if set.Timeline().ID != terms.Timeline {

@@ -11,7 +11,10 @@ func PositionOf(c *agentpb.Checkpoint) timeline.Position {
 	p := timeline.Position{
 		Timeline: timeline.Timeline{ID: c.GetTimeline().GetId()},
 		Revision: intent.Revision(c.Revision), Changed: intent.Revision(c.ChangedRevision),
-		Accepted: TermsOf(c).Accepted, At: c.IssuedAt.AsTime(),
+		At: c.IssuedAt.AsTime(),
+	}
+	if c.AcceptedAt != nil {
+		p.Accepted = c.AcceptedAt.AsTime()
 	}
 	if p.At.Before(p.Accepted) { // the two may be from the clocks of different nodes
 		p.At = p.Accepted

@@ -10,11 +10,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/test/bench/edges"
 	"github.com/meshwright/meshwright/test/bench/report"
-	"github.com/meshwright/meshwright/test/meshwright"
 )
 
 // TestSoak fails if an edge misses a change, or if the memory grows. Each minute is one measurement.
@@ -125,43 +123,8 @@ func TestCapacityThreeNodes(t *testing.T) {
 func TestCapacityAgents(t *testing.T) {
 	run(t, newPart(t, "10,000 agents, each with its own TLS connection"), ours, func(r row) {
 		p := r.startHub(10_000).shopPushes(10_000)
-		p.fleet = p.hub.agents(p.edges, 1)
+		p.fleet = p.hub.agents(p.edges)
 		p.measureFleet(5, 3*time.Second)
-	})
-}
-
-// region is how many clusters an agent serves at most.
-const region = 200
-
-func TestCapacityRegion(t *testing.T) {
-	run(t, newPart(t, "a real agent between the hub and 200 agents; CPU and memory are its own"), ours, func(r row) {
-		h := r.startHub(region)
-		h.allowRegions(region, region)
-		p := h.shopPushes(region)
-		p.fleet = h.agents(region, 1)
-		var names []string
-		for i := range region {
-			names = append(names, "edge/"+edges.Name(i))
-		}
-		cert, key := h.authority.ServerFiles("localhost")
-		p.fleet.Addrs = []string{process.FreeAddr(r)}
-		agent := meshwright.NewAgent(r, "--hub", strings.Replace(h.node.TLSAddr(), "127.0.0.1", "localhost", 1),
-			"--join-token", h.node.JoinToken(r, names[0]), "--clusters", strings.Join(names, ","), "--xds-tls-addr", p.fleet.Addrs[0], "--xds-cert", cert, "--xds-key", key)
-		agent.Launch(r)
-		agent.WaitReady(r)
-		p.server = &server{pid: agent.PID()}
-		p.sync("first sync")
-		p.measureQuickly(5)
-	})
-}
-
-func TestCapacityTree(t *testing.T) {
-	const shops = 100_000
-	run(t, newPart(t, "100,000 clusters at one node, behind 500 regional agents; they call two services"), ours, func(r row) {
-		h := r.startHub(shops, "--max-streams=120000")
-		h.allowRegions(shops, region)
-		p := &pushes{row: r, server: h.server, fleet: h.agents(shops, region), edges: shops, change: h.addServices(2)}
-		p.measureFleet(1, 0)
 	})
 }
 

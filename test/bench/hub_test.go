@@ -133,18 +133,8 @@ func (h *hub) addServices(n int) func(change int) {
 	return func(change int) { h.write(rule(change%n, change)) }
 }
 
-// allowRegions lets the first agent of each region get the configuration of the others.
-func (h *hub) allowRegions(shops, perRegion int) {
-	var writes []write
-	for i := range shops {
-		writes = append(writes, write{"/v2/role-bindings/" + edges.Name(i), fmt.Sprintf(
-			`{"role":"edge","cluster":"edge/%s","subjects":[{"user":"spiffe://meshwright/edge/edge/%s"}]}`, edges.Name(i), edges.Name(i-i%perRegion))})
-	}
-	h.write(writes...)
-}
-
-// agents returns a fleet of agents that have joined. Each has a connection for some shops.
-func (h *hub) agents(shops, perConnection int) *edges.Fleet {
+// agents returns a fleet of agents that have joined.
+func (h *hub) agents(shops int) *edges.Fleet {
 	showing := func(own ...tls.Certificate) grpc.DialOption {
 		return grpc.WithTransportCredentials(credentials.NewTLS(&tls.Config{RootCAs: h.authority.Pool, ServerName: "localhost", Certificates: own}))
 	}
@@ -152,7 +142,7 @@ func (h *hub) agents(shops, perConnection int) *edges.Fleet {
 	h.check(err)
 	defer conn.Close()
 	var options []grpc.DialOption
-	for i := 0; i < shops; i += perConnection {
+	for i := range shops {
 		key := accesstest.NewKey(h)
 		var made struct{ Token string }
 		h.check(json.Unmarshal([]byte(h.send("POST", h.node.URL()+clustersPath+edges.Name(i)+"/join-tokens", "{}")), &made))
@@ -161,7 +151,7 @@ func (h *hub) agents(shops, perConnection int) *edges.Fleet {
 		options = append(options, showing(tls.Certificate{Certificate: [][]byte{joined.Certificate}, PrivateKey: key}))
 	}
 	return &edges.Fleet{
-		Addrs: []string{h.node.TLSAddr()}, Protocol: edges.Agent, Types: allTypes, PerConnection: perConnection,
+		Addrs: []string{h.node.TLSAddr()}, Protocol: edges.Agent, Types: allTypes,
 		Credentials: func(i int) grpc.DialOption { return options[i] },
 	}
 }

@@ -192,7 +192,7 @@ func TestB4(t *testing.T) {
 		run(t, part, c.name, func(r row) {
 			p := r.newPushes(c.protocol, 1, 10_000, route)
 			if c.protocol == edges.Agent {
-				p.fleet = p.hub.agents(1, 1)
+				p.fleet = p.hub.agents(1)
 			}
 			p.fleet.Resumes = c.protocol != edges.StateOfTheWorld
 			p.sync("first sync")

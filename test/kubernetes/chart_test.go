@@ -59,13 +59,10 @@ volumeMounts: [{ name: backup, mountPath: /backup }]`, `ConfigMap/meshwright Net
 			Service/meshwright-agent Service/meshwright-agent-istiods ServiceAccount/meshwright-agent`},
 		{`
 hubs: ["hub-1.example:15012", "hub-2.example:15012"]
-hubClusters: [edge/region]
 certificate: agent
-clusters: [edge/shop-2]
 permissions: all
 secrets: false
 storage: { persistent: false }
-service: { type: LoadBalancer, annotations: { example.com/pool: edges } }
 networkPolicy: { xds: [{ ipBlock: { cidr: 192.0.2.0/24 } }], http: [{ namespaceSelector: { matchLabels: { team: monitoring } } }] }
 serviceMonitor: { enabled: true, labels: { release: prometheus } }
 prometheusRule: { enabled: true, labels: { release: prometheus } }

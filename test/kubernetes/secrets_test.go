@@ -5,45 +5,39 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/meshwright/meshwright/internal/access/accesstest"
-	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/test/meshwright"
 )
 
-// TestSecretsBehindAgent checks that an agent behind another one applies all but the Secrets, that the
-// cluster keeps those that it has, and that its status says so.
-func TestSecretsBehindAgent(t *testing.T) {
-	node, direct := startHub(t)
+// TestMissingSecrets starts an agent without a hub, after it has stored a configuration without Secrets.
+// The agent must apply the other objects, and must not delete the cluster's Secrets.
+func TestMissingSecrets(t *testing.T) {
+	node, flags := startHub(t)
 	c := Start(t)
 	storeProtectedShop(t, node)
-	node.Put(t, shop+"-region", `{metadata: {name: shop-region}, spec: {}}`)
-	node.Put(t, "/v2/role-bindings/region", `{metadata: {name: region}, spec: {role: edge, cluster: edge/shop, subjects: [{user: "spiffe://meshwright/edge/edge/shop-region"}]}}`)
-	authority, parentAddr := accesstest.NewAuthority(t), process.FreeAddr(t)
-	cert, key := authority.ServerFiles()
-	parent := meshwright.NewAgent(t, slices.Concat(direct, []string{
-		"--join-token", node.JoinToken(t, "edge/shop-region"), "--clusters", "edge/shop", "--xds-tls-addr", parentAddr, "--xds-cert", cert, "--xds-key", key,
-	})...)
-	parent.Launch(t)
-	parent.WaitReady(t)
-
 	own := []string{"--kubeconfig", c.installAgentChart(t, "all")}
-	agent := meshwright.NewAgent(t, slices.Concat(direct, own, []string{"--join-token", node.JoinToken(t, "edge/shop")})...)
+	agent := meshwright.NewAgent(t, slices.Concat(flags, own, []string{"--join-token", node.JoinToken(t, "edge/shop")})...)
 	agent.Launch(t)
 	waitForInstaller(t, node, "InSync")
 	agent.Stop(t)
 	secrets := func() string { return c.Kubectl(t, "", "get", "secrets", "--namespace=shop", "--output=yaml") }
 	before := secrets()
 
-	// A new agent has no Secrets of its own.
-	meshwright.NewAgent(t, slices.Concat(own, []string{
-		"--join-token", node.JoinToken(t, "edge/shop"), "--hub-clusters", "edge/shop-region", "--hub", strings.Replace(parentAddr, "127.0.0.1", "localhost", 1),
-	})...).Launch(t)
+	// An agent without permissions receives no Secrets.
 	added, body := serviceEntry(t, "bank", "bank.example")
 	node.Put(t, added, body)
+	agent = meshwright.NewAgent(t, append(flags, "--join-token", node.JoinToken(t, "edge/shop"))...)
+	agent.Launch(t)
+	agent.WaitReady(t)
+	agent.Stop(t)
+	node.Stop(t)
+
+	agent.AddFlags(own...)
+	agent.Launch(t)
 	wait.ForText(t, wait.Limit, "bank.example", func() string { return c.shopObjects(t) })
-	waitForInstaller(t, node, "Rejected")
-	wait.ForText(t, wait.Limit, "which never gets this cluster's Secrets", func() string { return node.Run(t, "", "status", "edge/shop") })
+	node.Launch(t)
+	node.WaitReady(t)
+	waitForInstaller(t, node, "InSync")
 	if after := secrets(); after != before || !strings.Contains(after, "tls.key") {
 		t.Errorf("the Secrets were\n%s\nand are\n%s", before, after)
 	}

@@ -75,13 +75,11 @@ type AgentStatus struct {
 // Status returns the agent's own status.
 func (a *Agent) Status(t testing.TB) AgentStatus {
 	t.Helper()
-	var status struct {
-		Clusters []AgentStatus `json:"clusters"`
-	}
+	var status AgentStatus
 	if err := process.GetJSON("http://"+a.http+"/status", &status); err != nil {
 		t.Fatal(err)
 	}
-	return status.Clusters[0]
+	return status
 }
 
 // JoinToken makes a join token for a cluster, written provider/cluster.

@@ -1,8 +1,6 @@
-# The hubs, as host:port: the `xds-tls-addr` of Meshwright's nodes, or of other agents. The agent
+# The hubs, as host:port: the `xds-tls-addr` of Meshwright's nodes, or a TCP proxy. The agent
 # uses one of them, and fails over to the next.
 hubs: []
-# The clusters, as provider/cluster, whose agents may be hubs of this one. Nodes need no entry.
-hubClusters: []
 
 # Secret whose key `token` holds a join token. The script of `meshwright cluster add` creates it.
 # The agent joins again when it has a new token.
@@ -36,13 +34,6 @@ istiods:
   readBack: true
   namespace: "" # the default is the agent's
   podLabels: { app: istiod }
-
-# More clusters, as provider/cluster, whose agents use this one as their hub. They need
-# `certificate` above, a route to the Service, and an entry in networkPolicy.xds.
-clusters: []
-service:
-  type: ClusterIP
-  annotations: {}
 
 # Who may reach the agent, as a NetworkPolicy's `from`. An empty list allows everyone.
 networkPolicy:

@@ -24,7 +24,7 @@ import (
 type edge struct {
 	fleet      *Fleet
 	number     int
-	disconnect func() // of the first edge of a connection
+	disconnect func()
 
 	next     int                          // the first change that it lacks
 	seen     int                          // how many further marks it has got, and not recorded
@@ -40,7 +40,7 @@ func (e *edge) follow(ctx context.Context, conn *grpc.ClientConn) error {
 	method, types := &service.Streams[min(f.Protocol, Delta)], f.Types
 	options := []grpc.CallOption{grpc.ForceCodecV2(codec{encoding.GetCodecV2("proto")}), grpc.MaxCallRecvMsgSize(1 << 30)}
 	if f.Protocol == Agent {
-		ctx = metadata.AppendToOutgoingContext(ctx, checkpoint.VersionKey, checkpoint.Version, checkpoint.ClusterKey, "edge/"+Name(e.number))
+		ctx = metadata.AppendToOutgoingContext(ctx, checkpoint.VersionKey, checkpoint.Version)
 		options, types = append(options, grpc.UseCompressor(server.Compressor)), []string{checkpoint.TypeURL}
 		if e.versions[checkpoint.TypeURL] == nil {
 			e.versions[checkpoint.TypeURL] = map[string]string{}

@@ -6,13 +6,11 @@ import (
 	"context"
 	"fmt"
 	"net"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
 
-	"golang.org/x/sync/errgroup"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
 )
@@ -41,8 +39,7 @@ type Fleet struct {
 	Types    []string
 	Resumes  bool // edges remember versions, and list them when they reconnect
 
-	PerConnection int                                  // how many edges share a connection; 0 means 1
-	Credentials   func(connection int) grpc.DialOption // nil: no TLS
+	Credentials func(edge int) grpc.DialOption // nil: no TLS
 
 	Received, Sent atomic.Int64 // bytes on all connections
 	Broken         atomic.Int64 // streams that ended without Disconnect
@@ -61,7 +58,7 @@ type Arrival struct {
 
 // Start connects edges that have nothing, and look for marks from a change on. They stop when the test ends.
 func (f *Fleet) Start(t testing.TB, edges, change int) {
-	f.arrivals, f.edges, f.PerConnection = map[int][]Arrival{}, nil, max(1, f.PerConnection)
+	f.arrivals, f.edges = map[int][]Arrival{}, nil
 	for i := range edges {
 		f.edges = append(f.edges, &edge{fleet: f, number: i, next: change, versions: map[string]map[string]string{}})
 	}
@@ -71,13 +68,13 @@ func (f *Fleet) Start(t testing.TB, edges, change int) {
 
 // Connect connects the edges from one number up to another, which is left out.
 func (f *Fleet) Connect(from, to int) {
-	for edges := range slices.Chunk(f.edges[from:to], f.PerConnection) {
+	for _, e := range f.edges[from:to] {
 		ctx, cancel := context.WithCancel(context.Background())
 		var running sync.WaitGroup
-		edges[0].disconnect = func() { cancel(); running.Wait() }
+		e.disconnect = func() { cancel(); running.Wait() }
 		running.Go(func() {
 			for attempt := 0; ctx.Err() == nil; attempt++ {
-				if err := f.follow(ctx, edges, attempt); ctx.Err() == nil {
+				if err := f.follow(ctx, e, attempt); ctx.Err() == nil {
 					f.Broken.Add(1)
 					f.mu.Lock()
 					f.lastError = err
@@ -92,16 +89,16 @@ func (f *Fleet) Connect(from, to int) {
 // Disconnect closes the connections of edges. They keep their configuration.
 func (f *Fleet) Disconnect(from, to int) {
 	var all sync.WaitGroup
-	for edges := range slices.Chunk(f.edges[from:to], f.PerConnection) {
-		all.Go(edges[0].disconnect)
+	for _, e := range f.edges[from:to] {
+		all.Go(e.disconnect)
 	}
 	all.Wait()
 }
 
-// follow runs the edges of one connection until one of them fails.
-func (f *Fleet) follow(ctx context.Context, edges []*edge, attempt int) error {
-	number := edges[0].number / f.PerConnection
-	options := []grpc.DialOption{grpc.WithTransportCredentials(insecure.NewCredentials()), grpc.WithAuthority(Name(edges[0].number))}
+// follow runs an edge until its stream fails.
+func (f *Fleet) follow(ctx context.Context, e *edge, attempt int) error {
+	number := e.number
+	options := []grpc.DialOption{grpc.WithTransportCredentials(insecure.NewCredentials()), grpc.WithAuthority(Name(e.number))}
 	if f.Credentials != nil {
 		options = []grpc.DialOption{f.Credentials(number)}
 	}
@@ -112,11 +109,7 @@ func (f *Fleet) follow(ctx context.Context, edges []*edge, attempt int) error {
 		return err
 	}
 	defer conn.Close()
-	streams, ctx := errgroup.WithContext(ctx)
-	for _, e := range edges {
-		streams.Go(func() error { return e.follow(ctx, conn) })
-	}
-	return streams.Wait()
+	return e.follow(ctx, conn)
 }
 
 // Wait returns when each edge got a change, the last edge last. It can be called once for each change.

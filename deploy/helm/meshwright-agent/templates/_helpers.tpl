@@ -12,7 +12,6 @@
 {{- /* Neither istiod nor the kubelet can authenticate. The NetworkPolicy restricts access to the ports. */}}
 {{- $s := dict "hub" .Values.hubs "data-dir" "/var/lib/meshwright" "http-addr" ":15020" "insecure" (list "unauthenticated-xds" "unauthenticated-http") }}
 {{- if .Values.joinToken }}{{ $_ := set $s "join-token-file" "/etc/meshwright/join/token" }}{{ end }}
-{{- with .Values.hubClusters }}{{ $_ := set $s "hub-clusters" . }}{{ end }}
 {{- if .Values.certificate }}
 {{- $_ := merge $s (dict "xds-tls-addr" ":15012" "xds-cert" "/etc/meshwright/certificate/tls.crt" "xds-key" "/etc/meshwright/certificate/tls.key") }}
 {{- else }}
@@ -22,6 +21,5 @@
 {{- $url := printf "http://%s-istiods.%s:15014" (include "meshwright-agent.name" .) (.Values.istiods.namespace | default .Release.Namespace) }}
 {{- $_ := merge $s (dict "istiod" (list $url) "istiod-token-file" "/etc/meshwright/istiod/token") }}
 {{- end }}
-{{- with .Values.clusters }}{{ $_ := set $s "clusters" . }}{{ end }}
 {{- mergeOverwrite $s .Values.settings | toYaml }}
 {{- end }}

@@ -1,6 +1,5 @@
 {{- $name := include "meshwright-agent.name" . }}
 {{- $port := include "meshwright-agent.port" . | fromYaml }}
-{{- if and .Values.clusters (not .Values.certificate) }}{{ fail "clusters needs a certificate: other agents connect over TLS" }}{{ end }}
 apiVersion: apps/v1
 kind: Deployment
 metadata:

@@ -1,19 +1,12 @@
 {{- $name := include "meshwright-agent.name" . }}
 {{- $port := include "meshwright-agent.port" . | fromYaml }}
-# For istiods, and for the agents of other clusters.
+# For istiods.
 apiVersion: v1
 kind: Service
 metadata:
   name: {{ $name }}
   labels: {{- include "meshwright.labels" . | nindent 4 }}
-  {{- with .Values.service.annotations }}
-  annotations: {{- include "meshwright.strings" . | nindent 4 }}
-  {{- end }}
 spec:
-  type: {{ .Values.service.type }}
-  {{- if ne .Values.service.type "ClusterIP" }}
-  externalTrafficPolicy: Local # keeps the caller's address, which the NetworkPolicy needs
-  {{- end }}
   selector: {{- include "meshwright.selector" . | nindent 4 }}
   ports:
     - { name: {{ $port.name }}, port: {{ $port.port }}, targetPort: {{ $port.name }} }
