@@ -154,6 +154,15 @@ func (s *Server) waitForRevision(ctx context.Context, revision intent.Revision) 
 type streamGroup struct {
 	cluster       intent.Path
 	hasCredential bool
+	isOwnAgent    bool // the credential is the certificate of the cluster's agent
+}
+
+// maxAgentStreams limits the streams of a cluster's agent. An agent needs one stream, but the streams
+// of its broken connections remain until the keepalive fails.
+const maxAgentStreams = 8
+
+func streamGroupOf(c client, cluster intent.Path) streamGroup {
+	return streamGroup{cluster: cluster, hasCredential: c.hasCredential(), isOwnAgent: c.hasCredential() && c.identity.IsAgentOf(cluster)}
 }
 
 // reserveStream counts a stream toward the limits of the node and of the
@@ -165,8 +174,12 @@ func (s *Server) reserveStream(c client) (intent.Path, error) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	group := streamGroup{cluster, c.hasCredential()}
-	if s.clusterStreams[group] >= s.config.MaxStreamsPerCluster {
+	group := streamGroupOf(c, cluster)
+	limit := s.config.MaxStreamsPerCluster
+	if group.isOwnAgent {
+		limit = min(limit, maxAgentStreams)
+	}
+	if s.clusterStreams[group] >= limit {
 		return "", errClusterFull
 	}
 	if s.streamCount >= s.config.MaxStreams && (!c.hasCredential() || !s.displaceUnauthenticated()) {
@@ -182,7 +195,7 @@ func (s *Server) reserveStream(c client) (intent.Path, error) {
 func (s *Server) releaseStream(c client, cluster intent.Path) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	group := streamGroup{cluster, c.hasCredential()}
+	group := streamGroupOf(c, cluster)
 	s.streamCount--
 	if s.clusterStreams[group]--; s.clusterStreams[group] == 0 {
 		delete(s.clusterStreams, group)

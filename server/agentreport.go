@@ -23,12 +23,7 @@ const maxHashLength = 64
 // which of their objects the istiods of a cluster use. The caller needs a credential with
 // the role edge for the cluster, as it does to get its configuration.
 func (s *Server) Report(ctx context.Context, in *agentpb.ReportRequest) (*agentpb.ReportResponse, error) {
-	c, err := s.identifyClient(ctx)
-	if err != nil {
-		return nil, err
-	}
-	c.isAgent = true
-	cluster, err := s.resolveCluster(c)
+	cluster, err := s.authenticateAgent(ctx) // again, because the agent may have been revoked while it sent the report
 	if err != nil {
 		return nil, err
 	}

@@ -58,6 +58,16 @@ func (s *Server) identifyClient(ctx context.Context) (client, error) {
 	return c, nil
 }
 
+// authenticateAgent returns the cluster of the agent that makes a call.
+func (s *Server) authenticateAgent(ctx context.Context) (intent.Path, error) {
+	c, err := s.identifyClient(ctx)
+	if err != nil {
+		return "", err
+	}
+	c.isAgent = true
+	return s.resolveCluster(c)
+}
+
 // resolveCluster returns the cluster whose configuration a client gets. The
 // client's credential decides. The dialed name decides only without a credential,
 // or between several clusters that the credential is good for.

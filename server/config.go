@@ -66,8 +66,8 @@ type Config struct {
 	// AgentAuthority returns the authority that issues the client certificates of agents, or
 	// nil if there is none now. The Store says which certificates are revoked.
 	AgentAuthority func() *access.Authority
-	// RegisterServices adds more gRPC services to the TLS listener. They get requests of
-	// clients that nobody has authenticated.
+	// RegisterServices adds more gRPC services to the TLS listener. Only authenticated agents
+	// may call them, except for the service Enrollment.
 	RegisterServices func(grpc.ServiceRegistrar)
 
 	Logger     *slog.Logger

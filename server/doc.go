@@ -9,6 +9,8 @@
 //	authentication.go  the identity in a client's certificate
 //	client.go          the cluster that a client belongs to
 //	unauthenticated.go the clusters that a client without a credential may get
+//	call.go            whether the request of a unary call is read
+//	requestsize.go     limits on the content of requests
 //	admission.go       whether and when a new stream is served
 //	session.go         the state that streams of istiods and agents share
 //	stream.go          the stream of an istiod

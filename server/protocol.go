@@ -97,8 +97,8 @@ func mustEncode(m proto.Message) encoded {
 // its bytes, so nobody may change them.
 type encoded []byte
 
-// codec sends encoded responses without copying them. It leaves all other messages
-// to gRPC's protobuf codec.
+// codec sends encoded responses without copying them, and limits the fields of requests. It leaves
+// the rest to gRPC's protobuf codec.
 type codec struct{ encoding.CodecV2 }
 
 func newCodec() codec { return codec{encoding.GetCodecV2(grpcproto.Name)} }
@@ -109,4 +109,16 @@ func (c codec) Marshal(v any) (mem.BufferSlice, error) {
 		return mem.BufferSlice{mem.SliceBuffer(b)}, nil
 	}
 	return c.CodecV2.Marshal(v)
+}
+
+// Unmarshal decodes a request, unless it has too many fields.
+func (codec) Unmarshal(data mem.BufferSlice, v any) error {
+	buffer := data.MaterializeToBuffer(mem.DefaultBufferPool())
+	defer buffer.Free()
+	message := v.(proto.Message)
+	var counter fieldCounter
+	if err := counter.add(buffer.ReadOnlyData(), message.ProtoReflect().Descriptor()); err != nil {
+		return err
+	}
+	return proto.Unmarshal(buffer.ReadOnlyData(), message)
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/internal/logging"
+	"github.com/meshwright/meshwright/internal/unarystream"
 )
 
 // Server is the xDS server of one node.
@@ -47,6 +48,7 @@ type Server struct {
 	clusterStreams  map[streamGroup]int   // admitted streams
 	streamCount     int                   // admitted streams of all clusters
 	waitingStreams  map[bool]int          // streams that wait for admission, by whether their client has a credential
+	calls           map[any]int           // unary calls in progress, by cluster or connection
 	sentStates      map[nodeKey]*sentState
 }
 
@@ -58,7 +60,7 @@ func New(config Config) (*Server, error) {
 	s := &Server{
 		config: config, logLimiter: logging.NewLimiter(10*time.Minute, 1_000),
 		stopping: make(chan struct{}), streams: map[*session]struct{}{}, unauthenticated: map[*session]struct{}{},
-		clusterStreams: map[streamGroup]int{}, waitingStreams: map[bool]int{},
+		clusterStreams: map[streamGroup]int{}, waitingStreams: map[bool]int{}, calls: map[any]int{},
 		sentStates: map[nodeKey]*sentState{}, starts: newStartQueue(config.MaxStartingStreams),
 	}
 	s.metrics = newMetrics(config.Registerer, s.HasSuccessor)
@@ -81,7 +83,7 @@ func (s *Server) Run(ctx context.Context) error {
 		srv := grpc.NewServer(append(s.grpcOptions(), options...)...)
 		discovery.RegisterAggregatedDiscoveryServiceServer(srv, s)
 		if lis == s.tlsListener && s.config.RegisterServices != nil {
-			s.config.RegisterServices(srv)
+			s.config.RegisterServices(unarystream.Registrar{Server: srv})
 		}
 		servers = append(servers, srv)
 		serving.Go(func() {
@@ -128,6 +130,7 @@ func (s *Server) Run(ctx context.Context) error {
 func (s *Server) grpcOptions() []grpc.ServerOption {
 	return append([]grpc.ServerOption{
 		grpc.ForceServerCodecV2(newCodec()),
+		grpc.StreamInterceptor(s.admitCall),
 		// istiod pings about every 30 seconds. By default, gRPC disconnects clients
 		// that ping more often than every five minutes.
 		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: 10 * time.Second, PermitWithoutStream: true}),

@@ -62,9 +62,13 @@ func (s *Server) serveStream(transport grpc.ServerStream, p *protocol, serve ser
 	var received error // set before requests is closed
 	go func() {
 		defer close(requests)
+		var listed listCounter
 		for {
 			var r request
 			if r, received = p.receive(transport); received != nil {
+				return
+			}
+			if received = listed.add(r.initialVersions); received != nil {
 				return
 			}
 			select {

@@ -51,7 +51,8 @@ const (
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
 // Enrollment gives agents their certificates. FAILED_PRECONDITION says that the agent waits for
-// an admin's approval. It then asks again with the same key.
+// an admin's approval. It then asks again with the same key. Anybody may call this service, so
+// a request must be uncompressed, and have at most 16 KiB.
 type EnrollmentClient interface {
 	// Join exchanges a join token for the first certificate of an agent.
 	Join(ctx context.Context, in *JoinRequest, opts ...grpc.CallOption) (*Credentials, error)
@@ -104,7 +105,8 @@ func (c *enrollmentClient) GetHubInfo(ctx context.Context, in *HubInfoRequest, o
 // for forward compatibility.
 //
 // Enrollment gives agents their certificates. FAILED_PRECONDITION says that the agent waits for
-// an admin's approval. It then asks again with the same key.
+// an admin's approval. It then asks again with the same key. Anybody may call this service, so
+// a request must be uncompressed, and have at most 16 KiB.
 type EnrollmentServer interface {
 	// Join exchanges a join token for the first certificate of an agent.
 	Join(context.Context, *JoinRequest) (*Credentials, error)

@@ -15,6 +15,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/meshwright/meshwright/internal/timeline"
+	"github.com/meshwright/meshwright/server"
 	"github.com/meshwright/meshwright/snapshot/checkpoint"
 )
 
@@ -72,7 +73,7 @@ func needsUpdateAgain(err error) bool {
 func (l *link) follow(ctx context.Context, conn *grpc.ClientConn) (wasServed bool, err error) {
 	ctx, cancel := context.WithCancel(metadata.AppendToOutgoingContext(ctx, checkpoint.VersionKey, checkpoint.Version))
 	defer cancel()
-	stream, err := discovery.NewAggregatedDiscoveryServiceClient(conn).DeltaAggregatedResources(ctx)
+	stream, err := discovery.NewAggregatedDiscoveryServiceClient(conn).DeltaAggregatedResources(ctx, grpc.UseCompressor(server.Compressor))
 	if err != nil {
 		return false, err
 	}
@@ -135,11 +136,13 @@ func sendLast(stream discovery.AggregatedDiscoveryService_DeltaAggregatedResourc
 
 // sendLists tells the hub which resources the agent has of some types.
 func (l *link) sendLists(stream grpc.BidiStreamingClient[discovery.DeltaDiscoveryRequest, discovery.DeltaDiscoveryResponse], types []*discovery.Resource) error {
+	room := maxListBytes
 	for _, t := range types {
-		have, err := l.configuration.fingerprints(t.Name)
+		have, size, err := l.configuration.fingerprints(t.Name, room)
 		if err != nil {
 			return err
 		}
+		room -= size
 		if err := stream.Send(&discovery.DeltaDiscoveryRequest{TypeUrl: t.Name, InitialResourceVersions: have}); err != nil {
 			_, err = stream.Recv() // has the reason
 			return err

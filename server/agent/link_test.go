@@ -74,3 +74,16 @@ func TestOlderAgent(t *testing.T) {
 		t.Errorf("the checkpoint has the types %v", described.Types)
 	}
 }
+
+// TestStreamsOfOneAgent checks that a cluster's certificate opens only a few streams, and that other
+// clusters are still served.
+func TestStreamsOfOneAgent(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	h := f.startHub("")
+	for range 8 {
+		f.startInSync(f.config(fleettest.ClusterPath(1), h), h)
+	}
+	ninth := startAgent(t, f.config(fleettest.ClusterPath(1), h))
+	waitForStatus(t, ninth, "the ninth stream is refused", "the cluster has reached its limit of streams")
+	f.startInSync(f.config(fleettest.ClusterPath(0), h), h)
+}

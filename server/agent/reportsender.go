@@ -8,6 +8,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/meshwright/meshwright/internal/agentpb"
+	"github.com/meshwright/meshwright/server"
 )
 
 // repeatInterval is the time after which a report without news is repeated.
@@ -70,7 +71,7 @@ func (s *reportSender) send(ctx context.Context, report *agentpb.ReportRequest, 
 
 func (s *reportSender) call(ctx context.Context, request *agentpb.ReportRequest) (answer *agentpb.ReportResponse, err error) {
 	err = s.upstream.call(ctx, func(ctx context.Context, conn *grpc.ClientConn) (err error) {
-		answer, err = agentpb.NewReportsClient(conn).Report(ctx, request)
+		answer, err = agentpb.NewReportsClient(conn).Report(ctx, request, grpc.UseCompressor(server.Compressor))
 		return err
 	})
 	return answer, err

@@ -29,28 +29,28 @@ func (c *configuration) typeVersions() map[string]string {
 	return versions
 }
 
-// maxListBytes is how long the list of a type's resources may be. A hub takes requests of
-// 4 MiB. Tests change it.
+// maxListBytes limits the lists of resources that the agent sends on one stream. It keeps them within
+// the hub's limits for a request and for a stream. Tests change it.
 var maxListBytes = 3 << 20
 
-// fingerprints lists the agent's resources of a type, so that a hub sends only the others. If there
-// are too many, the agent asks for everything on its next stream.
-func (c *configuration) fingerprints(typeURL string) (map[string]string, error) {
+// fingerprints lists the agent's resources of a type, so that a hub sends only the others. If the
+// list takes more than maxBytes, the agent asks for everything on its next stream.
+func (c *configuration) fingerprints(typeURL string, maxBytes int) (have map[string]string, size int, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	t, known := resource.AnyTypeByURL(typeURL)
 	if !known || c.current == nil {
-		return nil, fmt.Errorf("the hub asks for the resources of type %.100q, and the agent has named none", typeURL)
+		return nil, 0, fmt.Errorf("the hub asks for the resources of type %.100q, and the agent has named none", typeURL)
 	}
-	have, size := map[string]string{}, 0
+	have = map[string]string{}
 	for o := range c.current.snap.Resources(t.ID).All() {
 		name, fingerprint := o.FullName(), o.Fingerprint()
 		have[name] = fingerprint
 		size += len(name) + len(fingerprint) + 10 // protobuf takes as much for an entry
 	}
-	if size > maxListBytes {
+	if size > maxBytes {
 		c.resync = true
-		return nil, fmt.Errorf("%w: it has too many resources of kind %s to list them", errOutOfStep, t.Kind)
+		return nil, 0, fmt.Errorf("%w: it has too many resources of kind %s to list them", errOutOfStep, t.Kind)
 	}
-	return have, nil
+	return have, size, nil
 }

@@ -17,7 +17,6 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/meshwright/meshwright/internal/backoff"
-	"github.com/meshwright/meshwright/server"
 )
 
 const (
@@ -54,7 +53,7 @@ func newUpstream(c Config, identity *identityFile, traffic stats.Handler) *upstr
 		hubs: hubs, trust: &hubTrust{identity: identity}, initialTimeout: c.connectTimeout,
 		users: map[*grpc.ClientConn]int{},
 		options: []grpc.DialOption{
-			grpc.WithDefaultCallOptions(grpc.UseCompressor(server.Compressor), grpc.MaxCallRecvMsgSize(maxMessageSize)),
+			grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(maxMessageSize)),
 			grpc.WithStatsHandler(traffic),
 			grpc.WithDisableServiceConfig(),
 		},

@@ -1,11 +1,13 @@
 package node
 
 import (
+	"context"
 	"crypto/ecdsa"
 	"crypto/tls"
 	"encoding/json"
 	"fmt"
 	"log/slog"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -23,6 +25,7 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/grpctest"
 	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/wait"
+	"github.com/meshwright/meshwright/server"
 	"github.com/meshwright/meshwright/server/agent"
 	"github.com/meshwright/meshwright/server/enrollment"
 )
@@ -295,5 +298,83 @@ func TestAgentReport(t *testing.T) {
 	}
 	if diff := cmp.Diff(want, status.Agent); diff != "" {
 		t.Errorf("the report after a restart (-want +got):\n%s", diff)
+	}
+}
+
+// startWithAgent starts a node, and returns a stranger and an agent that has joined.
+func startWithAgent(t *testing.T) (n *Node, stranger, joined *edge) {
+	t.Helper()
+	servers, c := accesstest.NewAuthority(t), testConfig(t)
+	c.XDSCert, c.XDSKey = servers.ServerFiles()
+	n = start(t, c)
+	putCluster(t, n)
+	joined = newEdge(t, servers)
+	if answer := joined.join(n, joinToken(t, n)); answer != "OK" {
+		t.Fatalf("join: %s", answer)
+	}
+	return n, newEdge(t, servers), joined
+}
+
+// TestLargeCalls sends requests that would take much memory. Each error shows how far the node has read.
+func TestLargeCalls(t *testing.T) {
+	n, stranger, joined := startWithAgent(t)
+	const (
+		report   = agentpb.Reports_Report_FullMethodName
+		notSmall = "an enrollment request must be uncompressed, and have at most 16384 bytes"
+	)
+	long := &agentpb.ReportRequest{Cluster: "edge/a", Facts: make([]byte, 5<<20)}
+	nested := &agentpb.ReportRequest{Cluster: "edge/a", Hold: &agentpb.Hold{Resources: slices.Repeat([]*agentpb.HeldResource{{}}, 10_000)}}
+	honest := &agentpb.ReportRequest{
+		Cluster: "edge/a", FactsDigest: "1", Facts: []byte("{}" + strings.Repeat(" ", intent.MaxFactsBytes-2)),
+		Istiods: slices.Repeat([]*agentpb.Istiod{{Name: "istiod", Version: "1.29.6", Proxies: 9, SyncedProxies: 9, Sidecars: 8, Ztunnels: 1}}, 1000),
+	}
+	for name, test := range map[string]struct {
+		caller             *edge
+		method, compressor string
+		request            any
+		want               string
+	}{
+		"a stranger's report": {stranger, report, server.Compressor, long, "an agent needs a client certificate: start it with a join token"},
+		"a long report":       {joined, report, server.Compressor, long, "grpc: received message after decompression larger than max 4194304"},
+		"many list entries":   {joined, report, server.Compressor, nested, "grpc: failed to unmarshal the received message: the request has more than 10000 fields and list entries"},
+		"a large cluster":     {joined, report, server.Compressor, honest, ""},
+		"a compressed join":   {stranger, agentpb.Enrollment_Join_FullMethodName, server.Compressor, &agentpb.JoinRequest{Signature: make([]byte, 1<<20)}, notSmall},
+		"a long renewal":      {stranger, agentpb.Enrollment_Renew_FullMethodName, "identity", &agentpb.RenewRequest{Signature: make([]byte, 16<<10)}, notSmall},
+	} {
+		err := test.caller.dial(n).Invoke(t.Context(), test.method, test.request, &agentpb.ReportResponse{}, grpc.UseCompressor(test.compressor))
+		if got := status.Convert(err).Message(); got != test.want {
+			t.Errorf("%s: got %q, want %q", name, got, test.want)
+		}
+	}
+}
+
+// TestConcurrentCalls starts one call more than a caller may, and never sends the requests.
+func TestConcurrentCalls(t *testing.T) {
+	n, stranger, joined := startWithAgent(t)
+	for method, conn := range map[string]*grpc.ClientConn{
+		agentpb.Reports_Report_FullMethodName: joined.dial(n), agentpb.Enrollment_GetHubInfo_FullMethodName: stranger.dial(n),
+	} {
+		ctx, cancel := context.WithTimeout(t.Context(), wait.Limit)
+		ended := make(chan error, 5)
+		for range cap(ended) {
+			go func() {
+				stream, err := conn.NewStream(ctx, &grpc.StreamDesc{}, method)
+				if err == nil {
+					err = stream.RecvMsg(&agentpb.ReportResponse{})
+				}
+				ended <- err
+			}()
+		}
+		const want = "this caller already has 4 calls in progress: try again when they have ended"
+		if got := status.Convert(<-ended).Message(); got != want {
+			t.Errorf("%s: got %q, want %q", method, got, want)
+		}
+		if answer := newEdge(t, joined.servers).join(n, joinToken(t, n)); answer != "OK" {
+			t.Errorf("%s: another agent's join: %s", method, answer)
+		}
+		cancel()
+		wait.True(t, "the caller is served again", func() bool {
+			return conn.Invoke(t.Context(), method, &agentpb.ReportRequest{Cluster: "edge/a"}, &agentpb.ReportResponse{}) == nil
+		})
 	}
 }

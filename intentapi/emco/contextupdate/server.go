@@ -1,11 +1,13 @@
 package contextupdate
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"log/slog"
 	"net/http"
+	"path"
 	"runtime/debug"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -15,6 +17,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/contextupdatepb"
 	"github.com/meshwright/meshwright/api/problem"
+	"github.com/meshwright/meshwright/internal/unarystream"
 )
 
 // Config configures a Server. All fields are required.
@@ -51,27 +54,34 @@ func NewServer(c Config) http.Handler {
 		}
 	}
 	c.Registerer.MustRegister(s.calls)
-	server := grpc.NewServer(grpc.MaxRecvMsgSize(maxMessage), grpc.UnaryInterceptor(s.intercept))
-	contextupdatepb.RegisterContextupdateServer(server, s)
-	return server
+	server := grpc.NewServer(grpc.MaxRecvMsgSize(maxMessage), grpc.StreamInterceptor(s.intercept))
+	contextupdatepb.RegisterContextupdateServer(unarystream.Registrar{Server: server}, s)
+	return http.MaxBytesHandler(server, 2*maxMessage) // as an http.Handler, gRPC buffers the whole body
 }
 
-// intercept bounds the calls that are served at the same time. A panic becomes an error,
-// and its stack goes to the log.
-func (s *Server) intercept(ctx context.Context, req any, info *grpc.UnaryServerInfo, handler grpc.UnaryHandler) (resp any, err error) {
+// intercept authenticates a call before its request is decompressed or decoded, and bounds the calls that
+// are served at the same time. A panic becomes an error, and its stack goes to the log.
+func (s *Server) intercept(receiver any, stream grpc.ServerStream, info *grpc.StreamServerInfo, handler grpc.StreamHandler) (err error) {
+	ctx := stream.Context()
+	defer func() {
+		if p := recover(); p != nil {
+			s.Logger.ErrorContext(ctx, "call panicked", "method", info.FullMethod, "panic", p, "stack", string(debug.Stack()))
+			err = status.Error(codes.Internal, "the server failed to answer: its log has the details")
+		}
+	}()
+
+	if err := newAPI(ctx, s.API).call(ctx, http.MethodGet, "/v2/", nil, nil); err != nil {
+		_, text, failure := s.finish(ctx, path.Base(info.FullMethod), "", "", err)
+		return cmp.Or(failure, status.Error(codes.FailedPrecondition, text))
+	}
+
 	select {
 	case s.running <- struct{}{}:
 		defer func() { <-s.running }()
 	default:
-		return nil, status.Errorf(codes.ResourceExhausted, "this node already serves %d calls, its limit: try again", maxCalls)
+		return status.Errorf(codes.ResourceExhausted, "this node already serves %d calls, its limit: try again", maxCalls)
 	}
-	defer func() {
-		if p := recover(); p != nil {
-			s.Logger.ErrorContext(ctx, "call panicked", "method", info.FullMethod, "panic", p, "stack", string(debug.Stack()))
-			resp, err = nil, status.Error(codes.Internal, "the server failed to answer: its log has the details")
-		}
-	}()
-	return handler(ctx, req)
+	return handler(receiver, stream)
 }
 
 // UpdateAppContext places the apps of a deployment intent group as an app context says.
@@ -126,13 +136,9 @@ func (s *Server) finish(ctx context.Context, method, id, text string, err error)
 	return false, text, failure
 }
 
-// open returns the REST API for a caller, and an app context. It looks at the caller's
-// credential before it asks the etcd.
+// open returns the REST API for a caller, and an app context.
 func (s *Server) open(ctx context.Context, id string) (*api, *appContext, error) {
 	a := newAPI(ctx, s.API)
-	if err := a.call(ctx, http.MethodGet, "/v2/", nil, nil); err != nil {
-		return nil, nil, err
-	}
 	app, err := s.Etcd.readAppContext(ctx, id)
 	return a, app, err
 }

@@ -21,6 +21,7 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/status"
 
+	"github.com/meshwright/meshwright/api/contextupdatepb"
 	"github.com/meshwright/meshwright/cmd/meshwright/node"
 	"github.com/meshwright/meshwright/intentapi/emco/emcotest"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
@@ -254,6 +255,17 @@ func TestCredentials(t *testing.T) {
 		err := f.orchestrator(credentials.NewTLS(config)).Instantiate(t.Context(), newGroup("blue", map[string][]string{"catalog": {"edge+shop-1"}}))
 		if got := status.Code(err); got != want {
 			t.Errorf("caller %q: %v, want %v", name, err, want)
+		}
+
+		// The node notices that a request is too large only if it reads the request.
+		conn := grpctest.Dial(t, f.node.RESTAddr(), grpc.WithTransportCredentials(credentials.NewTLS(config)))
+		large := &contextupdatepb.TerminateRequest{AppContext: strings.Repeat("1", 20<<10)}
+		_, err = contextupdatepb.NewContextupdateClient(conn).TerminateAppContext(t.Context(), large)
+		if name != "" {
+			want = codes.ResourceExhausted
+		}
+		if status.Code(err) != want {
+			t.Errorf("a large request of caller %q: %v, want %v", name, err, want)
 		}
 	}
 	if _, history := f.call("GET", groupsURL+"blue/history", ""); !strings.Contains(history, `"emco"`) {
