@@ -197,7 +197,7 @@ func (r *randomIntents) inbound(group, in intent.Path) *intent.InboundSpec {
 	spec := &intent.InboundSpec{
 		App: "server", AppLabel: "app=" + r.one(service, service, service+"x"), ServiceName: r.one(service, service, service+"x", "shared"),
 		Port: pick(r.random, []int{80, 80, 8080}), Protocol: intent.Protocol(r.one("HTTP", "HTTP", "GRPC", "TCP", "TLS")), TargetPort: 8000,
-		Authorization: r.one("access-points", "clients", "open"),
+		Authorization: r.one("clients", "open"),
 	}
 	if r.odds(40) {
 		spec.Ports = []intent.ServicePort{{Port: pick(r.random, []int{81, 82}), Protocol: intent.Protocol(r.one("HTTP", "TCP")), TargetPort: 8001}}

@@ -37,7 +37,7 @@ type InboundSpec struct {
 	Scope           Scope                  `json:"scope,omitempty" service:"shared"`
 	PerClusterNames bool                   `json:"perClusterNames,omitempty" service:"shared"`
 	TrafficPolicy   *routing.TrafficPolicy `json:"trafficPolicy,omitempty" service:"parts"`
-	Authorization   string                 `json:"authorization,omitempty"`   // clients (default), access-points, audit, open
+	Authorization   string                 `json:"authorization,omitempty"`   // clients (default), audit, open
 	ExactPrincipals bool                   `json:"exactPrincipals,omitempty"` // policies list each trust domain, and use no pattern
 	JWT             []JWTRule              `json:"jwt,omitempty" max:"32"`
 
@@ -146,7 +146,7 @@ func (s *InboundSpec) validate(v *field.Violations) {
 	}
 	s.validateExternalName(v.In("externalName"))
 	v.In("serviceMesh").OneOf(s.ServiceMesh, "istio", "none")
-	v.In("authorization").OneOf(s.Authorization, "", AuthorizeClients, AuthorizeAccessPoints, AuthorizeAudit, AuthorizeOpen)
+	v.In("authorization").OneOf(s.Authorization, "", AuthorizeClients, AuthorizeAudit, AuthorizeOpen)
 	if m := s.Management; m != nil {
 		v.In("management").In("sidecarProxy").OneOf(m.SidecarProxy, "", "yes", "no")
 		v.In("management").In("tlsType").OneOf(m.TLSType, "", TLSMutual, TLSSimple, TLSNone)
@@ -318,8 +318,7 @@ func (s *InboundSpec) IsAudited() bool { return s.Authorization == AuthorizeAudi
 
 // The values of InboundSpec.Authorization.
 const (
-	AuthorizeClients      = "clients"       // only declared clients may call, each as its access says
-	AuthorizeAccessPoints = "access-points" // once an access point is declared, only declared clients may call, each within its access points
-	AuthorizeAudit        = "audit"         // everybody may call, even without TLS, and proxies log the calls that clients would refuse
-	AuthorizeOpen         = "open"          // everybody may call
+	AuthorizeClients = "clients" // only declared clients may call, each as its access says
+	AuthorizeAudit   = "audit"   // everybody may call, even without TLS, and proxies log the calls that clients would refuse
+	AuthorizeOpen    = "open"    // everybody may call
 )

@@ -268,7 +268,6 @@ func TestWhyModes(t *testing.T) {
 	s.deliver("Service catalog: {port: 8080, authorization: open}")
 	s.ask("admin catalog", "allowed Open")
 	s.callers("catalog")
-	s.deliver("Service catalog: {port: 8080, authorization: access-points}")
 	mustRun(t, s.ask("frontend catalog GET /", "refused NotAClient").Document, s.env, "apply", "-f", "-")
 	s.confirm()
 	s.check("frontend catalog GET /", "allowed Open")

@@ -1278,16 +1278,13 @@ components:
                 HTTP, without data. The default is 1h.
         authorization:
           type: string
-          enum: [clients, access-points, audit, open]
+          enum: [clients, audit, open]
           default: clients
           description: |
             Who may call the service from inside the mesh.
 
             With `clients`, only declared clients may call, each as its `access` says. A service without clients
             refuses every caller inside the mesh.
-
-            With `access-points`, EMCO's rule, everybody may call while the service has no access point. Otherwise
-            only declared clients may, and a client without access points may call nothing unless its `access` is `all`.
 
             With `audit`, the intent refuses no call and does not require mutual TLS. The sidecars of the service log
             each call that `clients` would refuse. It can't be combined with `jwt`.

@@ -245,7 +245,7 @@ var inboundFields = []optionalField[*intent.InboundSpec]{
 	{"sidecarProxy no", 10, func(_ *FleetBuilder, s *intent.InboundSpec) { s.Management = &intent.Management{SidecarProxy: "no"} }},
 	{"headless", 10, func(_ *FleetBuilder, s *intent.InboundSpec) { s.Headless = true }},
 	{"authorization", 40, func(b *FleetBuilder, s *intent.InboundSpec) {
-		s.Authorization = b.one("authorization", "access-points", "clients", "audit", "open")
+		s.Authorization = b.one("authorization", "clients", "audit", "open")
 	}},
 	{"jwksUri", 15, func(_ *FleetBuilder, s *intent.InboundSpec) {
 		s.JWT = append(s.JWT, intent.JWTRule{Issuer: "https://issuer.example", JWKSURI: "https://issuer.example/keys", Audiences: []string{"shop"}})

@@ -11,16 +11,9 @@ import (
 // transaction that removes the last such object writes the limit into the client or the inbound, so
 // that a revocation admits nobody.
 
-// RestrictsCallers reports whether only declared clients can call the ports of an inbound. With
-// authorization access-points, any inbound of its service can cause that.
+// RestrictsCallers reports whether only declared clients can call the ports of an inbound.
 func (s *Set) RestrictsCallers(inbound *intent.Object) bool {
-	if spec := inbound.Spec.(*intent.InboundSpec); spec.Authorization != intent.AuthorizeAccessPoints {
-		return spec.EnforcesAccess()
-	}
-	return slices.ContainsFunc(s.InboundsOfService(inbound), func(part *intent.Object) bool {
-		mode := part.Spec.(*intent.InboundSpec).Authorization
-		return mode == intent.AuthorizeClients || mode == intent.AuthorizeAccessPoints && s.hasAccessPoint(part.Path, "")
-	})
+	return inbound.Spec.(*intent.InboundSpec).EnforcesAccess()
 }
 
 // RestrictsAddresses reports whether callers outside the mesh must be among the clients of an
@@ -42,14 +35,12 @@ func (s *Set) RestrictsClient(client *intent.Object) bool {
 	if access := client.Spec.(*intent.ClientSpec).Access; access != "" {
 		return access == intent.AccessListed
 	}
-	needsAccessPoint := s.Get(client.Path.Inbound()).Spec.(*intent.InboundSpec).Authorization == intent.AuthorizeAccessPoints
-	return s.hasAccessPoint(client.Path, intent.Allow) || needsAccessPoint && !s.hasAccessPoint(client.Path, "")
+	return s.hasAllowAccessPoint(client.Path)
 }
 
-// hasAccessPoint reports whether an access point with an action, or any for "", is below a path.
-func (s *Set) hasAccessPoint(below intent.Path, action intent.Action) bool {
-	for o := range s.List(intent.KindAccessPoint, below) {
-		if action == "" || o.Spec.(*intent.AccessPointSpec).Action == action {
+func (s *Set) hasAllowAccessPoint(client intent.Path) bool {
+	for o := range s.List(intent.KindAccessPoint, client) {
+		if o.Spec.(*intent.AccessPointSpec).Action == intent.Allow {
 			return true
 		}
 	}
@@ -91,7 +82,7 @@ func (tx *txn) clientWithoutLimit(c Change) *intent.Object {
 		return nil
 	}
 	client := tx.next.Get(c.Path.Parent())
-	if client == nil || client.Spec.(*intent.ClientSpec).Access != "" || tx.next.hasAccessPoint(client.Path, intent.Allow) {
+	if client == nil || client.Spec.(*intent.ClientSpec).Access != "" || tx.next.hasAllowAccessPoint(client.Path) {
 		return nil
 	}
 	return client

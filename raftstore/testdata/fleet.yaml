@@ -74,7 +74,7 @@ spec:
   externalName: reviews.example.com
   external: {externalCerts: {credentialName: reviews-cert}}
   management: {sidecarProxy: "yes", tlsType: MUTUAL}
-  authorization: access-points
+  authorization: clients
   trafficPolicy:
     loadBalancing: {consistentHash: {httpCookie: {name: user, path: /, ttl: 1m}}}
     circuitBreaking: {maxConnections: 100, connectTimeout: 2s, http1MaxPendingRequests: 10, consecutive5xxErrors: 7, interval: 5s, baseEjectionTime: 1m, maxEjectionPercent: 50}

@@ -80,8 +80,6 @@ func TestDeletions(t *testing.T) {
 		}
 	}
 	same := func(*intent.InboundSpec) {}
-	// These leave the service without access points, so EMCO's rule opens it.
-	opensByEMCO := []string{"the last client", "the last access point", "the inbound, while another describes its service", "the inbound with the cidrs, while another exposes its service"}
 	for _, c := range []struct {
 		name  string
 		steps []write // one write each
@@ -128,48 +126,42 @@ func TestDeletions(t *testing.T) {
 		{"the service account of a client's app", one(group(func(s *intent.GroupSpec) { s.ServiceAccounts = nil })), guarded},
 		{"the client's group", remove(branch), "has an app of this group as its client"},
 	} {
-		for _, mode := range []string{intent.AuthorizeClients, intent.AuthorizeAccessPoints} {
-			t.Run(c.name+"/"+mode, func(t *testing.T) {
-				m := bankFleet(t, mode)
-				before := admittedCalls(t, m.Set())
-				var err error
-				var losses []string // of the last step
-				for _, step := range c.steps {
-					op, old := step(t, m), m.Set()
-					if op.Object != nil {
-						op.Object.Normalize()
-						err = op.Object.Validate()
-					}
-					if err == nil {
-						err = m.Apply(op)
-					}
-					losses, _ = traffic.Losses(t.Context(), old, m.Set(), old.ChangesTo(m.Set(), []intent.Path{op.Path}), nil)
+		t.Run(c.name, func(t *testing.T) {
+			m := bankFleet(t)
+			before := admittedCalls(t, m.Set())
+			var err error
+			var losses []string // of the last step
+			for _, step := range c.steps {
+				op, old := step(t, m), m.Set()
+				if op.Object != nil {
+					op.Object.Normalize()
+					err = op.Object.Validate()
 				}
-				var refusal *intent.Error
-				switch {
-				case errors.As(err, &refusal):
-					if c.want == narrower || c.want == wider || !strings.Contains(err.Error(), c.want) {
-						t.Errorf("refused: %v; want %q", err, c.want)
-					}
-				case c.want == guarded:
-					if len(losses) == 0 {
-						t.Error("it needs no confirmation")
-					}
-				case c.want != narrower && c.want != wider:
-					t.Errorf("it was accepted, want it refused for %s", c.want)
-				case mode == intent.AuthorizeAccessPoints && slices.Contains(opensByEMCO, c.name):
-					if len(admittedCalls(t, m.Set())) <= len(before) {
-						t.Error("the service is still closed")
-					}
-				default:
-					for _, call := range admittedCalls(t, m.Set()) {
-						if !slices.Contains(before, call) && c.want == narrower {
-							t.Errorf("%s is admitted now", call)
-						}
+				if err == nil {
+					err = m.Apply(op)
+				}
+				losses, _ = traffic.Losses(t.Context(), old, m.Set(), old.ChangesTo(m.Set(), []intent.Path{op.Path}), nil)
+			}
+			var refusal *intent.Error
+			switch {
+			case errors.As(err, &refusal):
+				if c.want == narrower || c.want == wider || !strings.Contains(err.Error(), c.want) {
+					t.Errorf("refused: %v; want %q", err, c.want)
+				}
+			case c.want == guarded:
+				if len(losses) == 0 {
+					t.Error("it needs no confirmation")
+				}
+			case c.want != narrower && c.want != wider:
+				t.Errorf("it was accepted, want it refused for %s", c.want)
+			default:
+				for _, call := range admittedCalls(t, m.Set()) {
+					if !slices.Contains(before, call) && c.want == narrower {
+						t.Errorf("%s is admitted now", call)
 					}
 				}
-			})
-		}
+			}
+		})
 	}
 }
 
@@ -215,7 +207,7 @@ func TestOwnTrustDomain(t *testing.T) {
 // bankFleet returns a fleet with a service whose clients are recognized in different ways:
 // tellers by their service account, clerks by their namespace, auditors by namespaces and
 // addresses, an office by addresses, and external callers by a token.
-func bankFleet(t *testing.T, authorization string) *fleettest.MemoryStore {
+func bankFleet(t *testing.T) *fleettest.MemoryStore {
 	t.Helper()
 	m := fleettest.NewMemoryStore()
 	for i, domain := range []string{"one.example", "two.example"} {
@@ -235,7 +227,7 @@ func bankFleet(t *testing.T, authorization string) *fleettest.MemoryStore {
 		fleettest.PutOp(t, bank+"/traffic-group-intents/tg", &intent.TrafficGroupSpec{}),
 		fleettest.PutOp(t, ledger, &intent.InboundSpec{
 			App: "ledger", AppLabel: "app=ledger", ServiceName: "ledger", Port: 80, Protocol: "HTTP",
-			ExternalSupport: true, Authorization: authorization, JWT: []intent.JWTRule{known, public},
+			ExternalSupport: true, JWT: []intent.JWTRule{known, public},
 		}))
 	client := func(path intent.Path, spec *intent.ClientSpec, points map[string]*intent.AccessPointSpec) {
 		spec.App, spec.AppLabel = path.Name(), "app="+path.Name()

@@ -93,7 +93,7 @@ func planAccess(p *service, x *Ingress, out *report) Access {
 		a.Policies = auditPolicies(p, x, out)
 	case !p.spec.HasSidecar():
 	case !p.restrictsCallers():
-		a.Policies = append(openPolicies(p), tokenPolicies(p, x)...)
+		a.Policies = openPolicies(p)
 	default:
 		a.Policies = append(clientPolicies(p, out), ingressPolicies(p, x, out)...)
 	}
@@ -109,8 +109,6 @@ func (p *service) restrictsCallers() bool { return p.set.RestrictsCallers(p.inbo
 //   - open: there are no policies, apart from those of [openPolicies].
 //   - clients: each declared client may make the calls of its ALLOW access points, or all
 //     calls (see [state.Set.RestrictsClient]).
-//   - access-points: everybody may call until an access point is declared. From then
-//     on it is like clients, but a client without access points may call nothing.
 //   - audit: the policies of clients are dry runs, see [auditPolicies].
 //
 // A client may never make the calls of its DENY access points.

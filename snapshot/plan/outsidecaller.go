@@ -236,19 +236,6 @@ func ingressPolicies(p *service, x *Ingress, out *report) []Policy {
 	return []Policy{{Kind: IngressPolicy, Owner: p.inbound.Path, Action: intent.Allow, Rules: []AccessRule{{ingressCallers(p), scopes}}}}
 }
 
-// tokenPolicies refuse the requests of ingress gateways that lack a token, for a service that everybody inside
-// the mesh may call. An ALLOW policy would have to admit all those, even against the cluster's own policies.
-func tokenPolicies(p *service, x *Ingress) []Policy {
-	if x == nil || !p.spec.NeedsOutsideToken() {
-		return nil
-	}
-	scope := Scope{
-		Conditions: []intent.Condition{{Key: "request.auth.principal", NotValues: ingressUsers(p.spec)}},
-		Operations: operations(nil, nil, nil, p.Pods.ForeignPorts),
-	}
-	return []Policy{{Kind: IngressPolicy, Owner: p.inbound.Path, Action: intent.Deny, Rules: []AccessRule{{ingressCallers(p), []Scope{scope}}}}}
-}
-
 // ingressUsers returns the request principals that may call from outside the mesh:
 // every user of the issuers that the service accepts. It is empty when the service
 // does not accept tokens.

@@ -289,7 +289,7 @@ func randomWrite(t *testing.T, rt *rapid.T) intent.Op {
 	case "inbound":
 		spec := fleettest.InboundSpec(2*g + i%2)
 		spec.AppLabel = one("appLabel", "app=server0", "app=server1")
-		spec.Authorization = one("authorization", "", intent.AuthorizeAccessPoints, intent.AuthorizeOpen, intent.AuthorizeAudit)
+		spec.Authorization = one("authorization", "", intent.AuthorizeOpen, intent.AuthorizeAudit)
 		switch one("mesh", "", "", "plain", "none") {
 		case "plain":
 			spec.Management = &intent.Management{TLSType: intent.TLSNone}

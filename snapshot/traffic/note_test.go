@@ -12,9 +12,9 @@ import (
 func TestNotes(t *testing.T) {
 	m, path := fleettest.Clusters(t, 2), fleettest.InboundPath(0, 0)
 	m.MustApply(t, fleettest.GroupOps(t, 0, fleettest.GroupSpec("shop", 0, 1))...)
-	inbound := func(openPorts ...int) intent.Op {
+	inbound := func(authorization string, openPorts ...int) intent.Op {
 		spec := fleettest.InboundSpec(0)
-		spec.OpenPorts, spec.Authorization = openPorts, intent.AuthorizeAccessPoints
+		spec.OpenPorts, spec.Authorization = openPorts, authorization
 		return fleettest.PutOp(t, path, spec)
 	}
 	named := fleettest.GroupSpec("shop", 0, 1)
@@ -23,12 +23,12 @@ func TestNotes(t *testing.T) {
 		op   intent.Op
 		want []string
 	}{
-		{inbound(), []string{"on edge/c0 are closed to callers without a sidecar"}},
-		{inbound(9090), []string{"on edge/c0 is open to every caller"}},
+		{inbound(intent.AuthorizeOpen), []string{"on edge/c0 are closed to callers without a sidecar"}},
+		{inbound(intent.AuthorizeOpen, 9090), []string{"on edge/c0 is open to every caller"}},
 		{fleettest.PutOp(t, path+"/clients/c", fleettest.ClientSpec()), []string{"accept any workload of the mesh as"}},
-		{fleettest.PutOp(t, path+"/clients/c/access-points/all", &intent.AccessPointSpec{Action: intent.Allow, URL: []string{"*"}, Access: []string{"*"}}), []string{"closed to every caller that no intent admits"}},
+		{inbound(intent.AuthorizeClients, 9090), []string{"closed to every caller that no intent admits"}},
 		{fleettest.PutOp(t, path.Group(), named), nil},
-		{inbound(), []string{"is no longer open to every caller"}},
+		{inbound(intent.AuthorizeClients), []string{"is no longer open to every caller"}},
 		{fleettest.PutOp(t, path.Group(), fleettest.GroupSpec("shop", 0, 1)), []string{"accept any workload of the mesh as"}},
 	} {
 		old, next, changes := m.MustChange(t, step.op)

@@ -48,9 +48,9 @@ func TestRawObjects(t *testing.T) {
 		return putRaw(t, resource.PeerAuthentication, name, "spec: {"+spec+"}")
 	}
 	inbound, client := fleettest.PutOp(t, in, fleettest.InboundSpec(0)), fleettest.PutOp(t, in+"/clients/c", fleettest.ClientSpec())
-	byEMCO := fleettest.InboundSpec(0)
-	byEMCO.Authorization = intent.AuthorizeAccessPoints
-	openAtFirst := fleettest.PutOp(t, in, byEMCO)
+	open := fleettest.InboundSpec(0)
+	open.Authorization = intent.AuthorizeOpen
+	openAtFirst := fleettest.PutOp(t, in, open)
 	tcp := fleettest.InboundSpec(0)
 	tcp.Protocol = "TCP"
 	rule := fleettest.PutOp(t, in+"/routing-rules/r", &intent.RoutingRuleSpec{Timeout: "1s"})
@@ -61,7 +61,7 @@ func TestRawObjects(t *testing.T) {
 	}{
 		{"older policies admit everybody", []intent.Op{
 			mode("shop/old-tls", selector+", mtls: {mode: PERMISSIVE}"), policy("shop/old", selector+", rules: [{}]"),
-		}, []intent.Op{openAtFirst, client, fleettest.PutOp(t, in+"/clients/c/access-points/ap", fleettest.AccessPointSpec("GET")), fleettest.RemoveOp(rawPath("old"))}},
+		}, []intent.Op{openAtFirst, client, inbound, fleettest.PutOp(t, in+"/clients/c/access-points/ap", fleettest.AccessPointSpec("GET")), fleettest.RemoveOp(rawPath("old"))}},
 		{"a younger PeerAuthentication, and one of the namespace, have no effect", []intent.Op{inbound, client}, []intent.Op{
 			mode("shop/young", selector+", mtls: {mode: DISABLE}"), mode("shop/all", "mtls: {mode: DISABLE}"),
 		}},

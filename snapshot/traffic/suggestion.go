@@ -124,13 +124,9 @@ func (t *trial) missingObjects() []*intent.Object {
 	}
 	declared := t.newClient()
 	objects := []*intent.Object{newObject(set, t.service.Path+"/clients", t.app.name, declared)}
-	switch {
-	case !set.RestrictsCallers(t.service) && !spec.IsAudited(): // the first access point may close the service to all others
-	case isLimited:
+	if isLimited && spec.Authorization != intent.AuthorizeOpen {
 		declared.Access = intent.AccessListed
 		objects = append(objects, newObject(set, objects[0].Path+"/access-points", pointName, point))
-	case spec.Authorization == intent.AuthorizeAccessPoints:
-		declared.Access = intent.AccessAll
 	}
 	return objects
 }

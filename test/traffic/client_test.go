@@ -24,8 +24,6 @@ func TestClients(t *testing.T) {
 		{"by-address", "clients"},
 		{"open", "open"},
 		{"no-client", "clients"},
-		{"no-access-point", "access-points"},
-		{"access-point", "access-points"},
 	} {
 		ports = append(ports, 8000+i)
 		addServiceOf(t, a, s.name, "server", servicePort("http", 80, 8000+i))
@@ -48,10 +46,7 @@ func TestClients(t *testing.T) {
 		client("by-group", "teller", plain+`, serviceAccount: web, group: {project: "${NS}-bank", compositeApp: bank, version: v1, group: prod}`)+
 		client("by-address", "office", fmt.Sprintf("serviceAccount: office, namespaces: [], cidrs: [%s/32, %s/32]", batch.IP, a.Gateway(t, "eastwest").IP))+
 		client("by-address", "frontend", plain+", serviceAccount: nobody")+ // It gives the frontend's namespace a route.
-		client("open", "frontend", plain)+
-		client("no-access-point", "frontend", plain)+
-		client("access-point", "frontend", plain)+
-		clientDoc("access-point", "batch")+accessPointDoc("access-point", "batch", "all", `action: ALLOW, url: [], access: ["*"]`))
+		client("open", "frontend", plain))
 
 	get := func(service string) string { return "GET http://" + service + ".${NS}.svc.cluster.local" }
 	expectCases(t, []callCase{
@@ -74,10 +69,6 @@ func TestClients(t *testing.T) {
 		{teller, get("open"), 200},
 		{teller, get("no-client"), 403},
 		{frontend, get("no-client"), mesh.NoAnswer},
-		{frontend, get("no-access-point"), 200},
-		{teller, get("no-access-point"), 200},
-		{batch, get("access-point"), 200},
-		{frontend, get("access-point"), 403},
 		{batch, get("undeclared"), 403},
 	})
 

@@ -201,12 +201,11 @@ func TestIngressClients(t *testing.T) {
 	token, inside := "Authorization: Bearer "+issuer.Token("ann"), mesh.Expand(t, "http://api.${NS}.svc.cluster.local:8001/")
 	jwt := jwtField(t, issuer)
 
-	s.mesh.Apply(t, s.expose(t, "api", "HTTP", 8001, "api", "authorization: access-points, "+jwt))
+	s.mesh.Apply(t, s.expose(t, "api", "HTTP", 8001, "api", jwt))
 	expectAtIngress(t, stranger, http.StatusForbidden, 0, url)
 	expectAtIngress(t, stranger, http.StatusOK, 8001, url, token)
-	s.pod.Expect(t, http.StatusOK, "GET", inside)
 
-	s.mesh.Apply(t, s.expose(t, "api", "HTTP", 8001, "api", jwt)+outsideClientDoc("api", "office", officeIP+"/32"))
+	s.mesh.Apply(t, outsideClientDoc("api", "office", officeIP+"/32"))
 	expectAtIngress(t, stranger, http.StatusForbidden, 0, url, token)
 	expectAtIngress(t, stranger, http.StatusForbidden, 0, url, token, "X-Forwarded-For: "+officeIP)
 	expectAtIngress(t, office, http.StatusOK, 8001, url, token)

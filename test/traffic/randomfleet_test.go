@@ -159,7 +159,7 @@ func (f *randomFleet) changeService(t *testing.T, app string) {
 	f.set(t, in+"/routing-rules/all", "")
 	f.set(t, in, fmt.Sprintf("app: %s, appLabel: app=%[1]s, serviceName: %[1]s, port: 8080, protocol: HTTP, targetPort: 8080, "+
 		"%s, scope: %q, authorization: %s, trafficPolicy: {%s}%s",
-		app, tcp, scope, f.one("clients", "clients", "clients", "access-points", "open", "audit"), policy, f.sometimes(6, ", management: {tlsType: NONE}")))
+		app, tcp, scope, f.one("clients", "clients", "clients", "open", "audit"), policy, f.sometimes(6, ", management: {tlsType: NONE}")))
 	var clients []string
 	for _, client := range []struct{ app, namespace string }{{"web", "plan"}, {"report", "office"}} {
 		path := in + "/clients/" + client.app

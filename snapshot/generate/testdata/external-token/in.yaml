@@ -1,4 +1,4 @@
-# Callers outside the mesh need a token, although no access point is declared and the whole mesh may call.
+# Callers outside the mesh need a token, although no access point is declared.
 anchor: /v2/cluster-providers/edge/clusters/a
 spec: {gateways: [{name: in, role: ingress, namespace: edge, addresses: [198.51.100.1]}]}
 ---
@@ -9,4 +9,4 @@ anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/
 spec: {}
 ---
 anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
-spec: {app: web, appLabel: app=api, serviceName: api, port: 8080, protocol: HTTP, authorization: access-points, externalSupport: true, externalName: api.example.com, jwt: [{issuer: "https://id.example", jwksUri: "https://id.example/keys"}]}
+spec: {app: web, appLabel: app=api, serviceName: api, port: 8080, protocol: HTTP, externalSupport: true, externalName: api.example.com, jwt: [{issuer: "https://id.example", jwksUri: "https://id.example/keys"}]}

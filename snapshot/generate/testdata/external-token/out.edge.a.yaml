@@ -109,19 +109,30 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
   labels:
     app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-api-allow-avkvr7yco2xml7ss
+  namespace: shop
+spec:
+  selector:
+    matchLabels:
+      app: api
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+  labels:
+    app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-api-external-n4dbf6twmlxovz4n
   namespace: shop
 spec:
-  action: DENY
   rules:
   - from:
     - source:
         principals:
         - cluster.local/ns/edge/sa/*
-    when:
-    - key: request.auth.principal
-      notValues:
-      - https://id.example/*
+        requestPrincipals:
+        - https://id.example/*
   selector:
     matchLabels:
       app: api

@@ -1,4 +1,4 @@
-# The pods on b, which has no ingress gateway, demand no token. So the ingress of a keeps to its own pods.
+# The pods on b, which has no ingress gateway, admit no gateway. So the ingress of a keeps to its own pods.
 anchor: /v2/cluster-providers/edge/clusters/a
 spec:
   network: net-a
@@ -30,7 +30,6 @@ spec: {}
 ---
 anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
 spec:
-  authorization: access-points
   app: cart
   appLabel: app=cart
   serviceName: cart

@@ -109,19 +109,34 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-cart-allow-jod7bazfcsisfxce
+  namespace: shop
+spec:
+  selector:
+    matchLabels:
+      app: cart
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+  labels:
+    app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-cart-external-sqrtqtajlueixwfd
   namespace: shop
 spec:
-  action: DENY
   rules:
   - from:
     - source:
         principals:
         - cluster.local/ns/istio-system/sa/*
-    when:
-    - key: request.auth.principal
-      notValues:
-      - https://id.example.com/*
+        requestPrincipals:
+        - https://id.example.com/*
+    to:
+    - operation:
+        ports:
+        - "8080"
   selector:
     matchLabels:
       app: cart

@@ -58,3 +58,17 @@ spec:
   selector:
     matchLabels:
       app: cart
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-cart-allow-jod7bazfcsisfxce
+  namespace: shop
+spec:
+  selector:
+    matchLabels:
+      app: cart
