@@ -195,7 +195,7 @@ func randomIstioResource(t *testing.T, rt *rapid.T, path intent.Path) intent.Op 
 	return fleettest.PutOp(t, path, spec)
 }
 
-func generatorPath(n int) intent.Path { return intent.Path(fmt.Sprint("/v2/dtc-controllers/g", n)) }
+func generatorPath(n int) intent.Path { return intent.Path(fmt.Sprint("/v2/generators/g", n)) }
 
 func randomGenerator(t *testing.T, rt *rapid.T, path intent.Path) intent.Op {
 	return fleettest.PutOp(t, path, &intent.GeneratorSpec{Host: "localhost", Port: 1, Priority: rapid.IntRange(1, 3).Draw(rt, "priority")})

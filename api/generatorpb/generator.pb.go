@@ -1,7 +1,7 @@
 // The contract between Meshwright and an external generator.
 //
 // A generator is a gRPC server that adds objects of its own to the configuration of
-// clusters. An administrator registers it at /v2/dtc-controllers/{name}. Meshwright then
+// clusters. An administrator registers it at /v2/generators/{name}. Meshwright then
 // asks it for the objects of each cluster, and asks again when an intent changes that
 // concerns the cluster.
 

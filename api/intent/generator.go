@@ -14,7 +14,6 @@ import (
 type GeneratorSpec struct {
 	Host string `json:"host"`
 	Port int    `json:"port"`
-	Type string `json:"type,omitempty"` // always action: EMCO's clients send it
 
 	// Priority decides which generator an object belongs to that several of them give a
 	// cluster: the one with the lowest number.
@@ -45,8 +44,7 @@ type GeneratedObject struct {
 }
 
 func (g *GeneratorSpec) normalize() {
-	g.Host, g.Type = strings.ToLower(g.Host), strings.ToLower(g.Type)
-	g.Type = cmp.Or(g.Type, "action")
+	g.Host = strings.ToLower(g.Host)
 	g.Priority = cmp.Or(g.Priority, 1)
 	g.Timeout = cmp.Or(g.Timeout, "10s")
 	g.RefreshInterval = cmp.Or(g.RefreshInterval, "10m")
@@ -55,7 +53,6 @@ func (g *GeneratorSpec) normalize() {
 func (g *GeneratorSpec) validate(v *field.Violations) {
 	v.In("host").Check(field.CheckHostOrIP(g.Host))
 	v.In("port").Check(field.CheckRange(g.Port, 1, 65535))
-	v.In("type").OneOf(g.Type, "action")
 	v.In("priority").Check(field.CheckRange(g.Priority, 1, 1_000_000))
 	v.In("timeout").Check(checkDurationWithin(g.Timeout, time.Second, time.Minute))
 	v.In("refreshInterval").Check(checkDurationWithin(g.RefreshInterval, 10*time.Second, 24*time.Hour))

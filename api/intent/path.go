@@ -34,8 +34,8 @@ var pathTemplates = []pathTemplate{
 	{KindIstioResource, KindTrafficGroup, segments(groupTemplate + "/traffic-group-intents/{tg}/istio-resources/{name}")},
 	{KindProject, "", segments("v2/projects/{project}")},
 	{KindRoleBinding, "", segments("v2/role-bindings/{binding}")},
-	{KindGenerator, "", segments("v2/dtc-controllers/{generator}")},
-	{KindGeneratorResult, KindGenerator, segments("v2/dtc-controllers/{generator}/cluster-providers/{provider}/clusters/{cluster}")},
+	{KindGenerator, "", segments("v2/generators/{generator}")},
+	{KindGeneratorResult, KindGenerator, segments("v2/generators/{generator}/cluster-providers/{provider}/clusters/{cluster}")},
 	{KindAgentAuthority, "", segments("v2/agent-authority")},
 	{KindAgent, KindCluster, segments("v2/cluster-providers/{provider}/clusters/{cluster}/agent")},
 	{KindSharedToken, "", segments("v2/shared-tokens/{sharedToken}")},
@@ -105,7 +105,7 @@ func (p Path) Kind() Kind {
 		if strings.HasPrefix(string(p), "/v2/projects/") {
 			return KindProject
 		}
-		if strings.HasPrefix(string(p), "/v2/dtc-controllers/") {
+		if strings.HasPrefix(string(p), "/v2/generators/") {
 			return KindGenerator
 		}
 		if strings.HasPrefix(string(p), "/v2/rollouts/") {

@@ -89,7 +89,7 @@ type LifecycleEvent struct {
 	// The address of the node in the list of members.
 	Member string `protobuf:"bytes,4,opt,name=member,proto3" json:"member,omitempty"`
 	// The generators of configuration: istio and kubernetes are built in, and the others
-	// are registered at /v2/dtc-controllers.
+	// are registered at /v2/generators.
 	Generators []string `protobuf:"bytes,5,rep,name=generators,proto3" json:"generators,omitempty"`
 	// The revision of the store that the node has.
 	Revision      uint64 `protobuf:"varint,6,opt,name=revision,proto3" json:"revision,omitempty"`

@@ -414,9 +414,9 @@ spec: {app: catalog, appLabel: app=catalog, serviceName: catalog, port: 8080, pr
 
 func provokeUnreachableGenerator(t *testing.T) {
 	s := startExample(t)
-	s.apply("anchor: /v2/dtc-controllers/logs\nspec: {host: 127.0.0.1, port: 1}\n")
-	s.waitForOutput([]string{"status", "/v2/dtc-controllers/logs"}, "edge/shop-1", "Incomplete")
-	s.waitForOutput([]string{"status", "/v2/dtc-controllers/logs"}, "it can't be reached")
+	s.apply("anchor: /v2/generators/logs\nspec: {host: 127.0.0.1, port: 1}\n")
+	s.waitForOutput([]string{"status", "/v2/generators/logs"}, "edge/shop-1", "Incomplete")
+	s.waitForOutput([]string{"status", "/v2/generators/logs"}, "it can't be reached")
 }
 
 func provokeUnreachableOrchestrator(t *testing.T) {

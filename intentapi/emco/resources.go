@@ -46,7 +46,7 @@ var unsupported = map[string]string{
 	"apps": noApps, "composite-profiles": noApps, "profiles": noApps, "dependency": noApps, "services": noApps,
 	"approve": noActions, "instantiate": noActions, "terminate": noActions, "stop": noActions, "update": noActions, "migrate": noActions,
 	"user-permissions": noPermissions, "cluster-quotas": noPermissions,
-	"controllers": noControllers, "clm-controllers": noControllers,
+	"controllers": noControllers, "clm-controllers": noControllers, "dtc-controllers": noControllers,
 }
 
 // ExplainUnsupported returns why Meshwright has no resource at a path. It returns false if

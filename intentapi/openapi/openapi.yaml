@@ -1824,7 +1824,6 @@ components:
           properties:
             host: { type: string, description: 'The host name or IP address of the generator.' }
             port: { $ref: '#/components/schemas/Port', description: 'The port at which the generator serves gRPC.' }
-            type: { type: string, description: 'Always action. EMCO''s clients send it.' }
             priority:
               type: integer
               minimum: 0

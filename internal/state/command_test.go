@@ -39,7 +39,7 @@ func examples() map[string]Command {
 	}}
 	settings := intent.DefaultSettings()
 	settings.VIPv4 = netip.MustParsePrefix("10.9.0.0/16")
-	generator := &intent.Object{Path: "/v2/dtc-controllers/limits", Metadata: intent.Metadata{Name: "limits"}, Spec: &intent.GeneratorSpec{Host: "limits.example", Port: 9443, Priority: 2}}
+	generator := &intent.Object{Path: "/v2/generators/limits", Metadata: intent.Metadata{Name: "limits"}, Spec: &intent.GeneratorSpec{Host: "limits.example", Port: 9443, Priority: 2}}
 	result := &intent.Object{Path: intent.GeneratorResultPath(generator.Path, cluster.Path), Metadata: intent.Metadata{Name: "a"}, Spec: &intent.GeneratorResultSpec{
 		Objects: []intent.GeneratedObject{{Resource: resource.Spec.(*intent.IstioResourceSpec).Resource, Intents: []intent.Path{resource.Path}}},
 	}}

@@ -103,7 +103,7 @@ func generated(t testingT, s *Set) string {
 // cluster depend on.
 func TestExactSince(t *testing.T) {
 	a, b := intent.ClusterPath("acme", "a"), intent.ClusterPath("acme", "b")
-	generator := intent.Path("/v2/dtc-controllers/g")
+	generator := intent.Path("/v2/generators/g")
 	put := func(p intent.Path, spec intent.Spec) Command { return transaction(putOp(p, spec, nil)) }
 	result := &intent.GeneratorResultSpec{Objects: []intent.GeneratedObject{{}}}
 	s := InitialSet()

@@ -142,10 +142,10 @@ spec: {clusters: [edge/b], namespaces: [games], hostSuffixes: [games.example], q
 anchor: /v2/role-bindings/games
 spec: {role: editor, project: games, subjects: [{user: bob}, {group: players}]}
 ---
-anchor: /v2/dtc-controllers/limits
+anchor: /v2/generators/limits
 spec: {host: limits.example, port: 9443, priority: 2}
 ---
-anchor: /v2/dtc-controllers/limits/cluster-providers/edge/clusters/a
+anchor: /v2/generators/limits/cluster-providers/edge/clusters/a
 spec:
   objects:
     - resource: {apiVersion: networking.istio.io/v1, kind: ServiceEntry, metadata: {name: limits, namespace: other}, spec: {hosts: [limits.example]}}

@@ -41,7 +41,7 @@ func TestSkippedEMCODocuments(t *testing.T) {
 	const kv = "none of its keys describes an Istio gateway"
 	for name, c := range map[string]struct{ anchor, rest, subject, reason string }{
 		"controller":     {"controllers", "metadata: {name: rsync}\nspec: {host: h, port: 9031}", "controllers rsync", "Meshwright is the traffic controller itself, and calls none of EMCO's"},
-		"sub-controller": {"dtc-controllers", "metadata: {name: its}\nspec: {host: h, port: 9048, type: action, priority: 1}", "dtc-controllers its", "EMCO's sub-controllers can't answer Meshwright: to register an external generator, write a document of the kind Generator"},
+		"sub-controller": {"dtc-controllers", "metadata: {name: its}\nspec: {host: h, port: 9048, type: action, priority: 1}", "dtc-controllers its", "Meshwright is the traffic controller itself, and calls none of EMCO's"},
 		"instantiate":    {emcoGroup + "/g/instantiate", "", emcoGroup + "/g/instantiate", "Meshwright does not install apps, and traffic intents take effect as soon as they are written"},
 		"unknown":        {"projects/p/unknown", "metadata: {name: u}", "projects/p/unknown u", "Meshwright has no such resource"},
 		"SD-WAN":         {emcoGroup + "/g/traffic-group-intents/tg/inbound-intents", "metadata: {name: in}\nspec: {app: a, edgeCNF: sdewan}", emcoGroup + "/g/traffic-group-intents/tg/inbound-intents in", "its calls go through an SD-WAN (edgeCNF sdewan), which Meshwright does not configure"},

@@ -26,7 +26,7 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
-const generatorURL = "/v2/dtc-controllers/limits"
+const generatorURL = "/v2/generators/limits"
 
 type (
 	question = *generatorpb.GenerateRequest
@@ -254,7 +254,7 @@ func TestFailingGenerator(t *testing.T) {
 // and else to the generator with the lowest priority number.
 func TestOwnershipOfGeneratedObjects(t *testing.T) {
 	n, istiod := startWithEntry(t, testConfig(t), "own")
-	const second = "/v2/dtc-controllers/second"
+	const second = "/v2/generators/second"
 	startGenerator(t, 0, entries("own", "shared", "one")).register(t, n, generatorURL, 5, "")
 	istiod.waitFor("own", "one", "own", "shared")
 	waitForStatus(t, n, generatorURL, "its ServiceEntry shop/own is left out, because that belongs to Istio resource")

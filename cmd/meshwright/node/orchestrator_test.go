@@ -60,7 +60,7 @@ func TestTellOrchestrators(t *testing.T) {
 			t.Fatalf("the status shows %+v", all)
 		}
 	}
-	mustCall(t, n, 201, "PUT", "/v2/dtc-controllers/limits", `{"metadata":{"name":"limits"},"spec":{"host":"127.0.0.1","port":1}}`)
+	mustCall(t, n, 201, "PUT", "/v2/generators/limits", `{"metadata":{"name":"limits"},"spec":{"host":"127.0.0.1","port":1}}`)
 	mustStop(t, n)
 	select {
 	case event := <-events:

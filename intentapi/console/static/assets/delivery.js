@@ -22,13 +22,13 @@ export function deliveryPanel(status) {
 export const deletionURL = (path) => `/ui/deletion?path=${encodeURIComponent(path)}`;
 
 /** Reports whether edges get the objects of the kind at a path. */
-export const isDelivered = (path) => /^\/v2\/(projects\/[^/]+\/composite-apps|dtc-controllers)\//.test(path);
+export const isDelivered = (path) => /^\/v2\/(projects\/[^/]+\/composite-apps|generators)\//.test(path);
 
 const pause = 2000; // between two requests, in milliseconds
 
 export async function render({ main, query, signal }) {
   const path = query.get('path') ?? '';
-  if (!/^\/v2\/(projects|dtc-controllers)\//.test(path)) throw new Error(`${path} is not the path of an intent`);
+  if (!/^\/v2\/(projects|generators)\//.test(path)) throw new Error(`${path} is not the path of an intent`);
   const { noun, name, place } = describePath(path);
   const content = h('div', { 'aria-live': 'polite' });
   document.title = `${name} · Meshwright`;

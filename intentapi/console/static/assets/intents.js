@@ -17,7 +17,7 @@ const collections = {
   'istio-resources': ['IstioResource', 'Istio resource'],
   'role-bindings': ['RoleBinding', 'role binding'],
   rollouts: ['Rollout', 'rollout'],
-  'dtc-controllers': ['Generator', 'generator'],
+  generators: ['Generator', 'generator'],
 };
 
 /** Returns the plural of a kind's noun. */
