@@ -34,6 +34,7 @@ type Invitation struct {
 // script has the fields of the template. Those that it does not quote are validated names.
 type script struct {
 	Name, Network, Token, ExpiresAt string
+	Revision                        string // of Istio
 	IsShared                        bool
 	Locality                        map[string]string
 	AgentValues, IstiodValues       string   // YAML
@@ -50,6 +51,9 @@ func Script(cluster *intent.Object, in Invitation) (text string, warnings []stri
 	s := script{
 		Name: cluster.Path.ClusterName(), Network: record.Network, Token: in.Token,
 		Locality: map[string]string{"region": record.Region, "zone": record.Zone},
+	}
+	if record.Istio != nil {
+		s.Revision = record.Istio.Revision
 	}
 	if record.DataPlane.HasZtunnel() || record.Gateway(intent.AmbientEastWest) != nil {
 		warnings = append(warnings, "the script installs neither Istio's CNI plugin nor ztunnel, nor a gateway for ambient mode: see docs/tasks/ambient.md")
@@ -101,9 +105,6 @@ func agentValues(record *intent.ClusterSpec, hubs []string) Values {
 		values.set("permissions", "all")
 	case record.DataPlane.HasZtunnel():
 		values.set("permissions", "ambient")
-	}
-	if record.Istio != nil && record.Istio.Revision != "" {
-		values.set("istiods", []string{"http://istiod-" + record.Istio.Revision + ".istio-system:15014"})
 	}
 	return values
 }

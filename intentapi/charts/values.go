@@ -100,6 +100,9 @@ func GatewayValues(record *intent.ClusterSpec, name string) (Values, error) {
 	g := record.Gateways[slices.Index(names, name)]
 	labels := maps.Clone(g.Selector)
 	values := Values{"name": g.Name, "labels": labels}
+	// The chart's placeholder image "auto" has no tag, so Kubernetes defaults to the pull policy Always.
+	// The gateway then could not start while the registry is unreachable.
+	values.set("imagePullPolicy", "IfNotPresent")
 	if record.Istio != nil {
 		values.set("revision", record.Istio.Revision)
 	}

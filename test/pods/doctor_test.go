@@ -52,7 +52,7 @@ func istiodFault(finding, value string) fault {
 // gatewayFault installs the east-west gateway with a wrong value. An external IP stands for the load balancer.
 func gatewayFault(finding, value string) fault {
 	const upgrade = "helm upgrade eastwestgateway $ISTIO/manifests/charts/gateway --namespace istio-system --values gateway-values.yaml " +
-		"--set imagePullPolicy=IfNotPresent,service.externalIPs={192.0.2.10}"
+		"--set service.externalIPs={192.0.2.10}"
 	return fault{finding, upgrade + " --set " + value, upgrade}
 }
 

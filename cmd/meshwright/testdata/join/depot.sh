@@ -68,6 +68,7 @@ EOF
 helm upgrade --install eastwestgateway "$charts/gateway" --namespace istio-system --create-namespace ${ISTIO_OPTIONS:-} --values - <<'EOF'
 env:
   ISTIO_META_REQUESTED_NETWORK_VIEW: depot
+imagePullPolicy: IfNotPresent
 labels:
   istio: eastwestgateway
   networking.istio.io/gatewayPort: "15443"

@@ -1,0 +1,46 @@
+package charts
+
+import (
+	"testing"
+
+	"github.com/santhosh-tekuri/jsonschema/v6"
+	"sigs.k8s.io/yaml"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/testing/golden"
+)
+
+// TestAgentValuesMatchSchema validates the values as Helm does before it installs the agent's chart.
+func TestAgentValuesMatchSchema(t *testing.T) {
+	schema, err := jsonschema.NewCompiler().Compile("../../deploy/helm/meshwright-agent/values.schema.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, record := range map[string]*intent.ClusterSpec{
+		"default":  {},
+		"revision": {Istio: &intent.IstioInstall{Revision: "canary"}},
+		"bundle":   {Delivery: intent.DeliverBundle},
+		"ambient":  {DataPlane: intent.Ambient},
+	} {
+		var values any
+		if err := yaml.Unmarshal([]byte(agentValues(record, []string{"hub.example:15012"}).yaml()), &values); err != nil {
+			t.Fatal(err)
+		}
+		if err := schema.Validate(values); err != nil {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+}
+
+func TestScriptWithRevision(t *testing.T) {
+	cluster := &intent.Object{Path: intent.ClusterPath("edge", "depot"), Metadata: intent.Metadata{Name: "depot"}, Spec: &intent.ClusterSpec{
+		Istio:    &intent.IstioInstall{Revision: "canary"},
+		Gateways: []intent.Gateway{{Name: "eastwestgateway", Role: intent.EastWest}},
+	}}
+	cluster.Normalize()
+	text, _, err := Script(cluster, Invitation{Token: "TOKEN", Hubs: []string{"hub.example:15012"}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	golden.Check(t, "testdata/revision.sh", text)
+}

@@ -1,0 +1,79 @@
+#!/bin/sh
+# Makes kubectl's current cluster a member of the fleet, as edge/depot. You can run it again.
+# Its join token is a secret until 0001-01-01T00:00:00Z. It reads these variables:
+#
+#   CHART          Meshwright's chart meshwright-agent; default: deploy/helm/meshwright-agent
+#   IMAGE          Meshwright's image, such as registry.example/meshwright:1
+#   ISTIO          the directory of an Istio release
+#   ISTIO_OPTIONS  more options for Istio's charts, such as --set global.hub=registry.example/istio
+#   CACERTS        the directory of this cluster's intermediate CA, unless the Secret cacerts exists
+set -eu
+: "${IMAGE:?}" "${ISTIO:?}"
+charts=$ISTIO/manifests/charts
+
+kubectl apply --server-side --filename - <<EOF
+apiVersion: v1
+kind: Namespace
+metadata:
+  name: istio-system
+---
+apiVersion: v1
+kind: Secret
+metadata: { name: join-token, namespace: istio-system }
+stringData: { token: "TOKEN" }
+EOF
+if ! kubectl --namespace istio-system get secret cacerts >/dev/null 2>&1; then
+  kubectl --namespace istio-system create secret generic cacerts --from-file="${CACERTS:?}/ca-cert.pem" \
+    --from-file="$CACERTS/ca-key.pem" --from-file="$CACERTS/root-cert.pem" --from-file="$CACERTS/cert-chain.pem"
+fi
+helm upgrade --install istio-base "$charts/base" --namespace istio-system --set-string defaultRevision=canary ${ISTIO_OPTIONS:-}
+
+# Istiod exits at its start unless the agent answers.
+helm upgrade --install agent "${CHART:-deploy/helm/meshwright-agent}" --namespace istio-system \
+  --set-string image.repository="${IMAGE%:*}",image.tag="${IMAGE##*:}" --values - <<'EOF'
+hubs:
+- hub.example:15012
+joinToken: join-token
+EOF
+until kubectl --namespace istio-system wait deployment/agent --for=condition=Available --timeout=15s; do
+  kubectl --namespace istio-system logs deployment/agent --tail=1 || sleep 5
+done
+
+helm upgrade --install istiod "$charts/istio-control/istio-discovery" --namespace istio-system ${ISTIO_OPTIONS:-} \
+  --wait --values - <<'EOF'
+env:
+  PILOT_SKIP_VALIDATE_TRUST_DOMAIN: "true"
+global:
+  multiCluster:
+    clusterName: depot
+  proxy:
+    clusterDomain: cluster.local
+meshConfig:
+  configSources:
+  - address: xds://agent.istio-system.svc:15010
+  - address: k8s://
+  defaultConfig:
+    proxyMetadata:
+      ISTIO_META_DNS_CAPTURE: "true"
+  dnsRefreshRate: 2s
+  pathNormalization:
+    normalization: DECODE_AND_MERGE_SLASHES
+  trustDomain: cluster.local
+revision: canary
+EOF
+
+helm upgrade --install eastwestgateway "$charts/gateway" --namespace istio-system --create-namespace ${ISTIO_OPTIONS:-} --values - <<'EOF'
+imagePullPolicy: IfNotPresent
+labels:
+  istio: eastwestgateway
+name: eastwestgateway
+revision: canary
+service:
+  ports:
+  - name: status-port
+    port: 15021
+    targetPort: 15021
+  - name: tls
+    port: 15443
+    targetPort: 15443
+EOF
