@@ -85,7 +85,7 @@ var sharedClusters = []string{string(fleettest.ClusterPath(0)), string(fleettest
 func sharedCluster(i, ring int) string {
 	namespace := []string{"istio-system", "gateways", "gateways"}[i]
 	var gateways []string
-	for n, role := range []string{"eastwest", "ingress", "egress", "eastwest-ambient"} {
+	for n, role := range []string{"eastwest", "ingress", "egress"} {
 		gateways = append(gateways, fmt.Sprintf(`{"name":%q,"role":%[1]q,"namespace":%q,"addresses":["198.51.%d.%d"]}`, role, namespace, i, n+1))
 	}
 	return fmt.Sprintf(`{"metadata":{"name":"c%d","labels":{"ring":"%d","core":""}},"spec":{"network":"n%[1]d","region":"eu","zone":"z%[1]d",
@@ -446,7 +446,7 @@ func (v *territory) hasAddress(text string) bool {
 
 // newTerritory returns the territory of all objects in the victim's history, without addresses.
 func newTerritory(ever fleetObjects) territory {
-	v := territory{ports: []string{"80", "443", "15443", "15008"}} // the gateways' own
+	v := territory{ports: []string{"80", "443", "15443"}} // the gateways' own
 	for _, namespace := range victimNamespaces {
 		v.hosts = append(v.hosts, "*."+namespace, "*."+namespace+".svc.cluster.local")
 	}
@@ -534,7 +534,7 @@ func (v *territory) effectOf(o *fleetObject) string {
 		for _, server := range valuesAt(o.Spec, "servers", "listeners") {
 			protocol, port := textsAt(server, "protocol")[0], textsAt(server, "number", "port")[0]
 			switch {
-			case protocol == "HBONE": // it describes a waypoint or another network
+			case protocol == "HBONE": // it describes a waypoint
 			case slices.ContainsFunc(hostsOf(server), v.hasHost), protocol != "TCP" && len(hostsOf(server)) == 0:
 				return "serves a host of the victim"
 			case isPort(port) && (protocol == "TCP" || (protocol == "HTTP") != (port == "80") || !slices.Contains(v.ports[:3], port)):

@@ -174,7 +174,7 @@ func (c *ClusterSpec) validateGateways(v *field.Violations) {
 		} else {
 			names[g.Name] = i
 		}
-		if first, ok := roles[g.Role]; ok && (g.Role == EastWest || g.Role == AmbientEastWest) {
+		if first, ok := roles[g.Role]; ok && g.Role == EastWest {
 			at.In("role").Add("gateway %d is the cluster's %s gateway already: give that one all addresses", first, g.Role)
 		} else {
 			roles[g.Role] = i

@@ -17,8 +17,6 @@ const (
 	EastWest GatewayRole = "eastwest"
 	Ingress  GatewayRole = "ingress"
 	Egress   GatewayRole = "egress"
-
-	AmbientEastWest GatewayRole = "eastwest-ambient" // of class istio-east-west: it takes HBONE
 )
 
 // Gateway is one of the gateway workloads of a cluster.
@@ -50,7 +48,7 @@ func (g *Gateway) TargetPort(port int) int {
 // GatewayPorts are the ports at which a gateway's addresses are reached from
 // outside the cluster.
 type GatewayPorts struct {
-	TLS   int `json:"tls,omitempty"`   // default 15443, or 15008 for HBONE
+	TLS   int `json:"tls,omitempty"`   // default 15443
 	HTTP  int `json:"http,omitempty"`  // default 80
 	HTTPS int `json:"https,omitempty"` // default 443
 }
@@ -69,9 +67,6 @@ func (g *Gateway) normalize() {
 	if g.Ports == nil {
 		g.Ports = &GatewayPorts{}
 	}
-	if g.Role == AmbientEastWest && g.Ports.TLS == 0 {
-		g.Ports.TLS = 15008
-	}
 	g.Ports.TLS = cmp.Or(g.Ports.TLS, 15443)
 	g.Ports.HTTP = cmp.Or(g.Ports.HTTP, 80)
 	g.Ports.HTTPS = cmp.Or(g.Ports.HTTPS, 443)
@@ -80,9 +75,9 @@ func (g *Gateway) normalize() {
 func (g *Gateway) validate(v *field.Violations) {
 	v.In("name").Check(field.CheckName(g.Name))
 	switch g.Role {
-	case EastWest, AmbientEastWest, Ingress, Egress:
+	case EastWest, Ingress, Egress:
 	default:
-		v.In("role").Add("%q is not one of eastwest, eastwest-ambient, ingress, egress", g.Role)
+		v.In("role").Add("%q is not one of eastwest, ingress, egress", g.Role)
 	}
 	v.In("namespace").Check(field.CheckDNSLabel(g.Namespace))
 	v.In("selector").CheckLabels(g.Selector)

@@ -196,7 +196,7 @@ func TestFindings(t *testing.T) {
 		}},
 		{"no sidecars, as intended", func(i *intents) { local(i); i.inbound.Management = &intent.Management{SidecarProxy: "no"} }, func(f *facts) { f.service.Pods[0].DataPlane = "" }},
 		{"sidecars in ambient mode", func(i *intents) { local(i); i.group.Placements[0].DataPlane = intent.Ambient }, func(*facts) {}},
-		{"both data planes", func(i *intents) { i.group.DataPlane = intent.Mixed }, func(f *facts) { f.service.Pods[0].DataPlane = intent.Ambient }},
+		{"both data planes", func(i *intents) { i.group.Placements[0].DataPlane = intent.Mixed }, func(f *facts) { f.service.Pods[0].DataPlane = intent.Ambient }},
 		{"other service accounts", nil, func(f *facts) {
 			f.service.Pods[0].ServiceAccount, f.caller.Pods[0].ServiceAccount = "default", "default"
 		}},

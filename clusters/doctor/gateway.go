@@ -10,7 +10,7 @@ import (
 
 // checkGateways checks the gateways that calls pass.
 func (e *examination) checkGateways() {
-	if len(e.callers) > 0 && e.record.Gateway(intent.EastWest) == nil && e.record.Gateway(intent.AmbientEastWest) == nil {
+	if len(e.callers) > 0 && e.record.Gateway(intent.EastWest) == nil {
 		e.add(response.LevelError, checkGateway, e.cluster, "Add it to the record, and install it.", "Other clusters call this one, and its record has no east-west gateway.")
 	}
 	for _, g := range e.gateways {

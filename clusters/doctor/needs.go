@@ -115,8 +115,12 @@ func (c appCache) needsOf(set *state.Set, cluster intent.Path) *needs {
 				c[key] = newApp(set, o, p.App)
 			}
 			a := c[key]
-			n.apps = append(n.apps, placedApp{a, set.DataPlane(o.Path, p.App, object)})
+			plane := set.DataPlane(o.Path, p.App, object)
+			n.apps = append(n.apps, placedApp{a, plane})
 			isExposed, hasEgress = isExposed || a.isExposed, hasEgress || a.hasEgress
+			if !plane.HasSidecars() {
+				continue // ambient calls stay within the cluster
+			}
 			for _, in := range a.incoming {
 				n.callers = n.addPeers(n.callers, in.reach.RemoteCallersOf(in.client, cluster))
 			}

@@ -294,17 +294,16 @@ Service legacy: {app: catalog, appLabel: app=legacy, port: 80, serviceMesh: none
 
 func TestWhyAmbient(t *testing.T) {
 	s := newWhySession(t)
-	s.deliver(`Cluster center: {istio: {version: 1.30.0}, gateways: [{name: eastwest, role: eastwest, addresses: [192.0.2.1]}]}
-Cluster shop-1: {istio: {version: 1.30.0}}
-Group prod: {dataPlane: ambient, placements: [{apps: [catalog, admin], clusters: [center]}, {apps: [frontend, till], clusters: [shop-1]}]}`)
-	s.ask("frontend catalog GET /items/7", "refused NoGateway")
-	s.deliver("Cluster center: {istio: {version: 1.30.0}, gateways: [{name: hbone, role: eastwest-ambient, addresses: [192.0.2.1]}]}")
+	s.deliver("ExternalService bank: {app: frontend, externalServiceName: bank.example.com, port: 80, protocol: HTTP, tls: {mode: SIMPLE}}")
+	s.deliver("Cluster shop-1: {dataPlane: ambient}")
+	s.ask("frontend catalog GET /items/7", "refused NoEndpoints")
+	s.ask("frontend bank GET /", "refused NoEndpoints")
+
+	s.deliver("Group prod: {dataPlane: ambient, placements: [{apps: [catalog], clusters: [center, shop-1]}, {apps: [admin], clusters: [center]}, {apps: [frontend, till], clusters: [shop-1]}]}")
 	s.ask("frontend catalog GET /items/7", "allowed Client")
 	s.check("frontend catalog PUT /items/7", "refused NoAccessPoint")
 	s.follow("till catalog GET /items/7", "refused NotAClient")
 	s.follow("admin catalog GET /items/7", "refused NotAClient")
-	s.deliver("Group prod: {placements: [{apps: [catalog], clusters: [center], dataPlane: ambient}, {apps: [frontend], clusters: [shop-1]}]}\nCluster center: {istio: {version: 1.30.0}, gateways: [{name: eastwest, role: eastwest, addresses: [192.0.2.1]}]}")
-	s.ask("frontend catalog GET /items/7", "refused NoEndpoints")
 }
 
 func TestWhyRawObjects(t *testing.T) {

@@ -55,13 +55,10 @@ func Script(cluster *intent.Object, in Invitation) (text string, warnings []stri
 	if record.Istio != nil {
 		s.Revision = record.Istio.Revision
 	}
-	if record.DataPlane.HasZtunnel() || record.Gateway(intent.AmbientEastWest) != nil {
-		warnings = append(warnings, "the script installs neither Istio's CNI plugin nor ztunnel, nor a gateway for ambient mode: see docs/tasks/ambient.md")
+	if record.DataPlane.HasZtunnel() {
+		warnings = append(warnings, "the script installs neither Istio's CNI plugin nor ztunnel: see docs/tasks/ambient.md")
 	}
 	for _, g := range record.Gateways {
-		if g.Role == intent.AmbientEastWest {
-			continue
-		}
 		values, err := GatewayValues(record, g.Name)
 		if err != nil {
 			return "", nil, err

@@ -60,12 +60,8 @@ func IstiodValues(name string, record *intent.ClusterSpec, source ConfigSource) 
 		values.set("env.ISTIO_DUAL_STACK", "true")
 		values.set("meshConfig.defaultConfig.proxyMetadata.ISTIO_DUAL_STACK", "true")
 	}
-	hasAmbientGateway := record.Gateway(intent.AmbientEastWest) != nil
-	if hasAmbientGateway || record.DataPlane.HasZtunnel() {
+	if record.DataPlane.HasZtunnel() {
 		values.set("profile", "ambient")
-	}
-	if hasAmbientGateway {
-		values.set("pilot.env.AMBIENT_ENABLE_MULTI_NETWORK", "true")
 	}
 	return values, nil
 }
@@ -129,8 +125,6 @@ func GatewayValues(record *intent.ClusterSpec, name string) (Values, error) {
 	case intent.Egress:
 		ports = append(ports, servicePort{Name: "https", Port: g.Ports.HTTPS, TargetPort: g.Ports.HTTPS})
 		values.set("service.type", "ClusterIP")
-	default:
-		return nil, fmt.Errorf("gateway %s has the role %s, and no chart installs it: create a Gateway of the class istio-east-west, which istiod deploys", name, g.Role)
 	}
 	if slices.ContainsFunc(ports, func(p servicePort) bool { return p.NodePort != 0 }) {
 		values.set("service.type", "NodePort")

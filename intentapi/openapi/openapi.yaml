@@ -896,7 +896,7 @@ components:
         name:
           $ref: '#/components/schemas/Name'
           description: The name of the gateway's Kubernetes Service, such as istio-egressgateway.
-        role: { type: string, enum: [eastwest, eastwest-ambient, ingress, egress], description: 'An eastwest-ambient gateway has the class istio-east-west, and takes HBONE at its TLS port, 15008 by default. Its name is that of its service account.' }
+        role: { type: string, enum: [eastwest, ingress, egress], description: 'Whether the gateway carries calls between clusters, into the mesh, or out of it.' }
         namespace: { type: string, default: istio-system, description: 'The namespace of the gateway''s pods and of its Service.' }
         selector:
           $ref: '#/components/schemas/Labels'

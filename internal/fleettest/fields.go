@@ -53,11 +53,6 @@ var clusterFields = []optionalField[*intent.ClusterSpec]{
 		}
 	}},
 	{"dataPlane", 30, func(b *FleetBuilder, s *intent.ClusterSpec) { s.DataPlane = b.dataPlane() }},
-	{"ambient eastwest", 60, func(b *FleetBuilder, s *intent.ClusterSpec) {
-		if b.hasAmbient {
-			b.addGateway(s, intent.AmbientEastWest, 15008)
-		}
-	}},
 }
 
 // dataPlane returns a random data plane.

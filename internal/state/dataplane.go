@@ -29,11 +29,11 @@ func PlacementPlane(group *intent.GroupSpec, i int, cluster *intent.Object) inte
 // MayUseAmbient reports, in constant time, whether any cluster or group says something of data planes.
 func (s *Set) MayUseAmbient() bool { return s.has(byDataPlane, "") }
 
-// hasAmbientFields reports whether an object names a data plane, or a gateway of ambient mode.
+// hasAmbientFields reports whether an object names a data plane.
 func hasAmbientFields(o *intent.Object) bool {
 	switch spec := o.Spec.(type) {
 	case *intent.ClusterSpec:
-		return spec != nil && (spec.DataPlane != "" || spec.Gateway(intent.AmbientEastWest) != nil)
+		return spec != nil && spec.DataPlane != ""
 	case *intent.GroupSpec:
 		return spec != nil && (spec.DataPlane != "" || slices.ContainsFunc(spec.Placements, func(p intent.Placement) bool { return p.DataPlane != "" }))
 	}

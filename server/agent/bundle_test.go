@@ -95,7 +95,7 @@ func TestBundle(t *testing.T) {
 		{rawObject(t, resource.HTTPRoute, `{"hostnames":["a.example"]}`), "Namespace NetworkPolicy HTTPRoute"},
 		{outboundWithKey(t, "first"), sidecarKinds},
 		{record(func(s *intent.ClusterSpec) { s.Istio = &intent.IstioInstall{Version: "1.29.6", Revision: "canary"} }), sidecarKinds},
-		{record(func(s *intent.ClusterSpec) { s.DataPlane = intent.Ambient }), "Namespace Secret NetworkPolicy ServiceEntry AuthorizationPolicy Gateway HTTPRoute"},
+		{record(func(s *intent.ClusterSpec) { s.DataPlane = intent.Ambient }), "Namespace NetworkPolicy ServiceEntry HTTPRoute"},
 		{record(func(*intent.ClusterSpec) {}), sidecarKinds},
 		{record(func(s *intent.ClusterSpec) { s.Delivery = intent.DeliverBundle }), "Namespace Secret NetworkPolicy ServiceEntry DestinationRule VirtualService HTTPRoute"},
 	} {

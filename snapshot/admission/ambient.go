@@ -2,6 +2,7 @@ package admission
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	security "istio.io/api/security/v1beta1"
@@ -15,6 +16,77 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
+
+// validateAmbientCalls refuses a write of intents that introduces a call which ambient mode does not support.
+// If a cluster record brings such a call about, the call only gets a problem in its status. It does not
+// block later writes either, because one of them may revoke a client.
+func validateAmbientCalls(old, next *state.Set, written, affectedUnits []intent.Path, canRead func(intent.Path) bool) error {
+	if !next.MayUseAmbient() {
+		return nil
+	}
+	isWritten := map[intent.Path]bool{}
+	for _, path := range written {
+		isWritten[path] = true
+	}
+	for _, unit := range affectedUnits {
+		for _, caller := range writtenCallers(next, next.Get(unit), isWritten) {
+			before, after := ambientRefusals(old, caller), ambientRefusals(next, caller)
+			for _, cluster := range slices.Sorted(maps.Keys(after)) {
+				if before[cluster] != "" {
+					continue
+				}
+				refusal := plan.NewProblem("", "%s on cluster %s: %s", caller, cluster.ClusterName(), after[cluster])
+				if canRead != nil {
+					refusal = refusal.For(canRead)
+				}
+				return intent.Errorf(intent.Invalid, "%s", refusal.Message)
+			}
+		}
+	}
+	return nil
+}
+
+// writtenCallers returns an outbound, or the clients of an inbound, if a write changes them, their
+// service, or a group that places one of the apps. The unit is nil if it was deleted.
+func writtenCallers(set *state.Set, unit *intent.Object, isWritten map[intent.Path]bool) (callers []intent.Path) {
+	if unit == nil {
+		return nil
+	}
+	isUnitWritten := isWritten[unit.Path] || isWritten[unit.Path.Group()]
+	if unit.Kind() == intent.KindOutbound && isUnitWritten {
+		return []intent.Path{unit.Path}
+	}
+	if unit.Kind() == intent.KindInbound {
+		for client := range set.List(intent.KindClient, unit.Path) {
+			if isUnitWritten || isWritten[client.Path] || isWritten[intent.ClientGroup(client)] {
+				callers = append(callers, client.Path)
+			}
+		}
+	}
+	return callers
+}
+
+// ambientRefusals returns the clusters on which ambient mode prevents the calls of a client or an
+// outbound, with the reasons.
+func ambientRefusals(set *state.Set, path intent.Path) map[intent.Path]string {
+	caller := set.Get(path)
+	if caller == nil {
+		return nil
+	}
+	reasons := map[intent.Path]string{}
+	if caller.Kind() == intent.KindOutbound {
+		for _, cluster := range set.RecordsOf(set.OutboundClusters(caller)) {
+			reasons[cluster.Path] = plan.ExternalCallRefusal(set, caller, cluster)
+		}
+	} else {
+		inbound := set.Get(path.Inbound())
+		for _, cluster := range set.RecordsOf(set.ClientClusters(caller)) {
+			reasons[cluster.Path] = plan.RemoteCallRefusal(set, inbound, cluster, plan.ClientPlane(set, caller, cluster))
+		}
+	}
+	maps.DeleteFunc(reasons, func(_ intent.Path, reason string) bool { return reason == "" })
+	return reasons
+}
 
 // ambientFailoverWarnings warns of callers that would fail over with sidecars, and don't in ambient mode.
 func ambientFailoverWarnings(set *state.Set, inbound *intent.Object) []plan.Problem {

@@ -24,16 +24,6 @@ func egressCallerWarnings(set *state.Set, unit *intent.Object) []plan.Problem {
 	return []plan.Problem{plan.NewProblem(unit.Path, "every pod of namespace %s may call %s through the egress gateway: add app %s to the serviceAccounts of its group, or set appLabel", group.Namespace, spec.ExternalServiceName, spec.App)}
 }
 
-// egressWaypointWarnings says where calls leave through a waypoint, although the intent asks for a gateway.
-func egressWaypointWarnings(set *state.Set, unit *intent.Object) clusterWarner {
-	if !set.MayUseAmbient() || !unit.Spec.(*intent.OutboundSpec).EgressGateway {
-		return nil
-	}
-	return warnWhere("calls leave through a waypoint, because ambient pods can't call an egress gateway: let your firewalls pass its calls", func(cluster *intent.Object) bool {
-		return plan.WaypointOf(set, unit, cluster) != ""
-	})
-}
-
 // ambientNeighborWarnings warns of an outbound that changes the calls of other apps, too.
 func ambientNeighborWarnings(set *state.Set, unit *intent.Object) clusterWarner {
 	spec := unit.Spec.(*intent.OutboundSpec)
@@ -43,7 +33,7 @@ func ambientNeighborWarnings(set *state.Set, unit *intent.Object) clusterWarner 
 	return func(cluster *intent.Object) []string {
 		for group := range set.SelectingCluster(cluster.Path) {
 			if group.Kind() == intent.KindGroup && plan.UsesAmbient(set, group, cluster) && (group.Path != unit.Path.Group() || !set.DataPlane(group.Path, spec.App, cluster).HasZtunnel()) {
-				return []string{"ztunnel applies it to all ambient pods that call " + spec.ExternalServiceName + ", whose calls may then be redirected, refused, or sent without TLS: give each app that calls this host an outbound intent"}
+				return []string{"ztunnel applies it to all ambient pods that call " + spec.ExternalServiceName + ", whose calls may then be redirected, refused, or sent without TLS: keep the apps that call this host on sidecars"}
 			}
 		}
 		return nil

@@ -50,7 +50,7 @@ type clusterWarner func(cluster *intent.Object) []string
 // not concern a unit on any cluster.
 var clusterWarners = map[intent.Kind][]func(set *state.Set, unit *intent.Object) clusterWarner{
 	intent.KindInbound:       {enforcementWarnings, waypointRouteWarnings},
-	intent.KindOutbound:      {egressWaypointWarnings, ambientNeighborWarnings},
+	intent.KindOutbound:      {ambientNeighborWarnings},
 	intent.KindGroup:         {sidecarScopeWarnings},
 	intent.KindIstioResource: {wasmPluginWarnings, addresslessEntryWarnings, limitationWarnings, ownPolicyWarnings},
 }

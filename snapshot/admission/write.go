@@ -42,6 +42,9 @@ func ValidateChanges(ctx context.Context, old, next *state.Set, changes []state.
 		return unit != ""
 	}
 	units, _, clustersOf := affected.ChangedClusters(old, next, changes)
+	if err := validateAmbientCalls(old, next, paths, units, canRead); err != nil {
+		return nil, err
+	}
 	rank := func(p intent.Path) int {
 		if p.Kind() == intent.KindIstioResource {
 			return 0

@@ -77,7 +77,6 @@ func addService(s *plan.Service, out output) {
 	addUserTimeouts(s, out)
 	addVirtualServices(s, out)
 	addEastWestGateway(s, out)
-	addZtunnelEntries(s, out)
 	if s.Ambient.IsServed() {
 		addServiceLabels(s, out)
 		addWaypointPolicies(s, out)

@@ -23,10 +23,8 @@ const (
 	roleIPv4            naming.Role = "ipv4"
 	roleIPv6            naming.Role = "ipv6"
 	roleEgress          naming.Role = naming.Egress
-	roleSidecars        naming.Role = "sidecars" // for all pods with sidecars
 	roleSelected        naming.Role = "selected" // for the pods that a label selects
 	roleWaypoint        naming.Role = naming.Waypoint
-	roleZtunnel         naming.Role = "ztunnel"
 
 	roleExternal naming.Role = naming.External // for clients outside the mesh
 	roleMirror   naming.Role = "mirror"        // for copies of their calls

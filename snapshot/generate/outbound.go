@@ -3,13 +3,10 @@ package generate
 import (
 	"cmp"
 	"slices"
-	"time"
 
 	networking "istio.io/api/networking/v1alpha3"
-	apitype "istio.io/api/type/v1beta1"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/snapshot/internal/ambient"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -17,7 +14,7 @@ import (
 
 // addExternalService adds the objects by which apps call a service outside the mesh.
 func addExternalService(e *plan.ExternalService, out output) {
-	if !e.LacksGateway() {
+	if !e.IsBlocked() {
 		addOutboundSecret(e, out)
 	}
 	if e.Gateway != nil {
@@ -33,19 +30,16 @@ func addExternalService(e *plan.ExternalService, out output) {
 	switch {
 	case e.Gateway != nil:
 		routeToGateway(e, out)
-	case !e.LacksGateway():
+	case !e.IsBlocked():
 		addTLSOrigination(e, out)
-	}
-	if e.Waypoint != "" {
-		addEgressWaypoint(e, out)
 	}
 }
 
 // addExternalEntry adds the ServiceEntry for the host. With an egress gateway, its only
 // endpoint is the gateway, so that no call can bypass the gateway, whatever else a
-// proxy has received or still misses. If the gateway is missing, it has no
+// proxy has received or still misses. If the calls are blocked, it has no
 // endpoints. Without the entry, most meshes would let the calls out as the app sends
-// them: in plain text, where the gateway would have opened TLS.
+// them: in plain text, where the mesh should have opened TLS.
 func addExternalEntry(e *plan.ExternalService, out output) {
 	first := e.Outbounds[0].Spec
 	spec := &networking.ServiceEntry{
@@ -56,7 +50,7 @@ func addExternalEntry(e *plan.ExternalService, out output) {
 		spec.Ports = append(spec.Ports, outboundPort(o))
 	}
 	switch {
-	case e.LacksGateway():
+	case e.IsBlocked():
 		spec.Resolution, spec.Endpoints = networking.ServiceEntry_STATIC, nil
 	case e.Gateway != nil:
 		spec.Resolution = networking.ServiceEntry_DNS
@@ -67,10 +61,7 @@ func addExternalEntry(e *plan.ExternalService, out output) {
 		}
 		spec.Endpoints = []*networking.WorkloadEntry{toGateway}
 	}
-	entry := out.add(resource.ServiceEntry, e.Namespace, roleMain, spec)
-	if e.Waypoint != "" {
-		entry.Labels[ambient.UseWaypointLabel] = e.Waypoint
-	}
+	out.add(resource.ServiceEntry, e.Namespace, roleMain, spec)
 }
 
 // outboundPort returns the port that the app calls, with the port on which the service
@@ -129,22 +120,19 @@ func addTLSOrigination(e *plan.ExternalService, out output) {
 }
 
 // tlsOriginationRule returns the DestinationRule for the pods with a label, or for all pods that
-// no other rule selects if the label is "". A waypoint follows the latter, whatever its labels.
+// no other rule selects if the label is "".
 func tlsOriginationRule(e *plan.ExternalService, label string) *networking.DestinationRule {
 	spec := &networking.DestinationRule{Host: e.Host, TrafficPolicy: &networking.TrafficPolicy{}, ExportTo: []string{"."}}
 	if label != "" {
 		spec.WorkloadSelector = workloadSelector(plan.Labels(label))
 	}
-	isForWaypoint := label == "" && e.Waypoint != ""
 	for _, o := range e.Ports() {
-		if !isForWaypoint {
-			o = cmp.Or(e.OutboundFor(o.Spec.Port, label), o)
-		}
+		o = cmp.Or(e.OutboundFor(o.Spec.Port, label), o)
 		tls := clientTLS(o)
 		if tls == nil {
 			continue
 		}
-		if o.Spec.HasCredentials() && o.Spec.AppLabel != label && !isForWaypoint {
+		if o.Spec.HasCredentials() && o.Spec.AppLabel != label {
 			// Pods without the credentials open TLS too, and the service will likely
 			// refuse them. They must not send the calls in plain text.
 			tls.Mode, tls.CredentialName, tls.CaCertificates = networking.ClientTLSSettings_SIMPLE, "", systemCAs
@@ -183,20 +171,3 @@ func clientTLS(o *plan.Outbound) *networking.ClientTLSSettings {
 	}
 	return tls
 }
-
-// addEgressWaypoint has the waypoint call the service, with the credentials of the outbounds.
-func addEgressWaypoint(e *plan.ExternalService, out output) {
-	policy := authorizationPolicy(e.WaypointPolicy, out.cluster.TrustDomain)
-	policy.TargetRefs = []*apitype.PolicyTargetReference{ambient.Target(resource.ServiceEntry, out.name(roleMain))}
-	out.add(resource.AuthorizationPolicy, e.Namespace, roleWaypoint, policy)
-	if e.HasCredentials() {
-		// A sidecar that followed the waypoint's rule would get no Secret, and send plain text. It follows
-		// the oldest rule that selects it, so this one is younger than those with credentials.
-		rule := out.add(resource.DestinationRule, e.Namespace, roleSidecars, tlsOriginationRule(e, sidecarLabel))
-		youngest := slices.MaxFunc(e.Outbounds, func(a, b plan.Outbound) int { return a.CreatedAt.Compare(b.CreatedAt) })
-		rule.CreatedAt = youngest.CreatedAt.Add(time.Second)
-	}
-}
-
-// sidecarLabel is on every pod into which Istio has injected a sidecar.
-const sidecarLabel = "security.istio.io/tlsMode=istio"

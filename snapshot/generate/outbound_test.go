@@ -11,7 +11,6 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/generate"
-	"github.com/meshwright/meshwright/snapshot/internal/ambient"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -24,7 +23,7 @@ func checkExternalService(t testing.TB, set *state.Set, resources []resource.Con
 		return // the entry with which the gateway calls the host
 	}
 	if generate.HasNoEndpoints(spec) {
-		return // there is no gateway
+		return // the calls are blocked
 	}
 	var rules []*networking.DestinationRule
 	for _, r := range resources {
@@ -33,8 +32,7 @@ func checkExternalService(t testing.TB, set *state.Set, resources []resource.Con
 		}
 	}
 	for _, origin := range entry.Origins {
-		o := new(*set.Get(origin).Spec.(*intent.OutboundSpec))
-		o.EgressGateway = o.EgressGateway && entry.Labels[ambient.UseWaypointLabel] == "" // a waypoint stands for it
+		o := set.Get(origin).Spec.(*intent.OutboundSpec)
 		for _, rule := range rules {
 			tls := tlsAtPort(rule, uint32(o.Port))
 			switch {
@@ -44,7 +42,7 @@ func checkExternalService(t testing.TB, set *state.Set, resources []resource.Con
 				checkEgress(t, resources, spec, tls, o)
 			case o.OriginatesTLS() && (tls == nil || !slices.Equal(tls.SubjectAltNames, []string{tls.Sni}) || tls.CaCertificates == "" && tls.CredentialName == ""):
 				t.Errorf("%s: a rule opens no verified TLS on port %d: %v", origin, o.Port, tls)
-			case o.HasCredentials() && tls.CredentialName != "" && rule.WorkloadSelector == nil && !slices.ContainsFunc(rules, selectsAllSidecars):
+			case o.HasCredentials() && tls.CredentialName != "" && rule.WorkloadSelector == nil:
 				t.Errorf("%s: a rule without a selector names a secret: sidecars would send plain text", origin)
 			}
 		}
@@ -60,10 +58,6 @@ func checkExternalService(t testing.TB, set *state.Set, resources []resource.Con
 			exports[key] = true
 		}
 	}
-}
-
-func selectsAllSidecars(rule *networking.DestinationRule) bool {
-	return rule.WorkloadSelector.GetMatchLabels()["security.istio.io/tlsMode"] == "istio"
 }
 
 // tlsAtPort returns the TLS settings of a rule for a port, or nil.

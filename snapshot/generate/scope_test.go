@@ -20,7 +20,7 @@ func (f *generatedFleet) checkScopes(t testing.TB, cluster *intent.Object) {
 		if s == nil {
 			continue
 		}
-		endpoints := slices.Concat(s.Endpoints, s.Ambient.Endpoints)
+		endpoints := slices.Clone(s.Endpoints)
 		for _, instance := range s.Instances {
 			endpoints = append(endpoints, instance.Entries[0].Endpoints...)
 		}
@@ -29,7 +29,7 @@ func (f *generatedFleet) checkScopes(t testing.TB, cluster *intent.Object) {
 				t.Errorf("%s leads from %s to %s, which is out of scope", path, cluster.Path, e.Cluster)
 			}
 		}
-		if (s.EastWestGateway != nil || s.Ambient.IsGlobal) && !hasRemoteCaller(f.set, in, cluster.Path) {
+		if s.EastWestGateway != nil && !hasRemoteCaller(f.set, in, cluster.Path) {
 			t.Errorf("%s exposes %s, which no other cluster may call there", cluster.Path, path)
 		}
 	}

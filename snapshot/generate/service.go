@@ -88,21 +88,15 @@ func kubernetesPorts(ports []intent.ServicePort) []corev1.ServicePort {
 	return out
 }
 
-// addServiceLabels labels the app's own Service, which is the only way to give it a waypoint or to expose
-// it. The object has no spec, so that server-side apply adds the labels and never creates the Service.
+// addServiceLabels labels the app's own Service, which is the only way to give it a waypoint. The
+// object has no spec, so that server-side apply adds the labels and never creates the Service.
 func addServiceLabels(s *plan.Service, out output) {
-	labels := map[string]string{}
-	if name := s.Ambient.Waypoint.Name; name != "" {
-		labels[ambient.UseWaypointLabel] = name
+	if s.Ambient.Waypoint.Name == "" {
+		return
 	}
+	labels := map[string]string{ambient.UseWaypointLabel: s.Ambient.Waypoint.Name}
 	if s.Ambient.Waypoint.IsUsedByIngress {
 		labels[ambient.IngressUseWaypointLabel] = "true"
-	}
-	if s.Ambient.IsGlobal {
-		labels[ambient.GlobalLabel] = "true"
-	}
-	if len(labels) == 0 {
-		return
 	}
 	// kubectl refuses an object with this label for an ApplySet, which would own the Service and later prune it.
 	labels["applyset.kubernetes.io/part-of"] = ""

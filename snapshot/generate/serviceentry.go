@@ -36,16 +36,13 @@ const dummyAddress = "192.0.0.8"
 // addServiceEntries adds the ServiceEntries for the global name, and for the Kubernetes
 // name where the service does not run.
 func addServiceEntries(s *plan.Service, out output) {
-	switch {
-	case s.Ambient.IsServed():
+	if s.Ambient.IsServed() {
 		addPodEntry(s, out)
-	case len(s.Ambient.Callers) > 0:
-		addRootEntries(s, out)
-	default:
-		addEntries(s, s.Entries, out)
-		addEntries(s, s.IngressEntries, out)
-		addEntries(s, s.RetainedEntries, out)
+		return
 	}
+	addEntries(s, s.Entries, out)
+	addEntries(s, s.IngressEntries, out)
+	addEntries(s, s.RetainedEntries, out)
 }
 
 // addEntries adds the ServiceEntries of some entries. The entries of callers are alike, so those
@@ -68,14 +65,14 @@ func addEntries(s *plan.Service, entries []plan.Entry, out output) {
 		}
 	}
 	for k, e := range shared { // Configs sorts the objects
-		addEntry(s, e, e.Namespace, exportTo[k], out)
+		addEntry(s, e, exportTo[k], out)
 	}
 }
 
 // addEntry adds the ServiceEntries for the host of an entry, and that for the alias if there is
 // one. A ServiceEntry either selects pods or lists endpoints, but istiod joins the endpoints of all
 // those for one host in one namespace.
-func addEntry(s *plan.Service, e *plan.Entry, namespace string, exportTo []string, out output) {
+func addEntry(s *plan.Service, e *plan.Entry, exportTo []string, out output) {
 	if len(e.RetainedPorts) > 0 {
 		extended := *s
 		extended.Ports, s = slices.Concat(s.Ports, e.RetainedPorts), &extended
@@ -106,15 +103,15 @@ func addEntry(s *plan.Service, e *plan.Entry, namespace string, exportTo []strin
 		case e.Instance != "":
 			role = entryRole(e)
 		}
-		out.add(resource.ServiceEntry, namespace, role, spec, slices.Concat(e.Clients, s.RoutingRules)...)
+		out.add(resource.ServiceEntry, e.Namespace, role, spec, slices.Concat(e.Clients, s.RoutingRules)...)
 	}
 	if endpoints := workloadEntries(s, e); len(endpoints) > 0 {
 		spec := newSpec()
 		spec.Endpoints = endpoints
-		out.add(resource.ServiceEntry, namespace, entryRole(e), spec, e.Clients...)
+		out.add(resource.ServiceEntry, e.Namespace, entryRole(e), spec, e.Clients...)
 	}
 	if s.Alias() != "" && e.Instance == "" {
-		out.add(resource.ServiceEntry, namespace, roleKubernetesAlias, aliasEntry(s, exportTo), e.Clients...)
+		out.add(resource.ServiceEntry, e.Namespace, roleKubernetesAlias, aliasEntry(s, exportTo), e.Clients...)
 	}
 }
 
@@ -155,27 +152,6 @@ func addPodEntry(s *plan.Service, out output) {
 	entry := out.add(resource.ServiceEntry, s.Namespace, roleMain, spec)
 	entry.Labels[ambient.UseWaypointLabel] = cmp.Or(s.Ambient.Waypoint.Name, ambient.NoWaypoint)
 }
-
-// addRootEntries adds the entries for sidecars on a cluster that has ambient callers, too. In the
-// callers' namespaces ztunnel would take them, so they are in the root namespace, where ztunnel only
-// answers DNS queries from them. If no sidecar calls the service, there is one for DNS alone.
-func addRootEntries(s *plan.Service, out output) {
-	root := plan.RootNamespace(out.cluster.ClusterSpec)
-	var exportTo []string
-	for _, e := range s.Entries {
-		exportTo = append(exportTo, e.VisibleTo)
-	}
-	if len(s.Entries) > 0 {
-		addEntry(s, &s.Entries[0], root, exportTo, out) // those of all namespaces are alike
-	} else if !s.HasKubernetesHost() {
-		spec := newServiceEntry(s, s.Host)
-		spec.ExportTo = exportToNone
-		out.add(resource.ServiceEntry, root, roleMain, spec)
-	}
-}
-
-// exportToNone hides a ServiceEntry from sidecars and gateways, but not from ztunnel.
-var exportToNone = []string{"~"}
 
 // newServiceEntry returns an entry with the service's addresses and ports, and no endpoints.
 func newServiceEntry(s *plan.Service, host string) *networking.ServiceEntry {
@@ -311,7 +287,7 @@ func unusedPort(others []intent.ServicePort) intent.ServicePort {
 }
 
 // HasNoEndpoints reports whether an entry has no endpoints of its own: that of a Kubernetes name (see
-// [aliasEntry]), or that of an external host whose egress gateway is missing.
+// [aliasEntry]), or that of an external host whose calls are blocked.
 func HasNoEndpoints(e *networking.ServiceEntry) bool {
 	return e.Resolution == networking.ServiceEntry_STATIC && len(e.Endpoints) == 0 && e.WorkloadSelector == nil
 }

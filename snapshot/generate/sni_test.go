@@ -30,7 +30,7 @@ func (s sni) String() string { return fmt.Sprintf("outbound_.%d_.%s_.%s", s.port
 func (f *generatedFleet) checkSNIs(t testing.TB, cluster *intent.Object) {
 	t.Helper()
 	for r, entry := range specsOf[*networking.ServiceEntry](f, cluster.Path) {
-		if entry.Location != networking.ServiceEntry_MESH_INTERNAL || slices.Equal(entry.ExportTo, []string{"~"}) {
+		if entry.Location != networking.ServiceEntry_MESH_INTERNAL {
 			continue
 		}
 		for _, host := range entry.Hosts {

@@ -142,7 +142,7 @@ func checkServerPorts(o *object) {
 	}
 }
 
-// checkListenerPorts is [checkServerPorts] for the Gateway API. HBONE is for waypoints and remote networks.
+// checkListenerPorts is [checkServerPorts] for the Gateway API. HBONE is for waypoints.
 func checkListenerPorts(o *object) {
 	for _, item := range o.specField("listeners").GetListValue().GetValues() {
 		if l := item.GetStructValue().GetFields(); l["hostname"] == nil && l["protocol"].GetStringValue() != "HBONE" {

@@ -1,7 +1,6 @@
 package plan
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -9,28 +8,17 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/routing"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/internal/naming"
 )
 
-// The releases 1.x from which on Istio has the features that ambient mode needs.
-const (
-	firstAmbientRelease      = 24
-	firstMultiClusterRelease = 30
-)
+// firstAmbientRelease is the first Istio release 1.x with the features that ambient mode needs.
+const firstAmbientRelease = 24
 
 // Ambient is the part of a [Service] for pods in ambient mode. It is zero where there are none.
 // docs/tasks/ambient.md has pictures, and package ambient the facts about Istio that decide all this.
 type Ambient struct {
-	// These fields are for clusters where the service runs.
 	Plane    intent.DataPlane // see [ServedPlane]
 	Waypoint Waypoint
-	IsGlobal bool     // ambient clients on other clusters call it here
 	Subsets  []Subset // of the global name, which sidecars on other clusters ask for
-
-	// These are for other clusters. The fields of the same name in Service are for sidecars.
-	Callers    []CallerNamespace
-	Endpoints  []Endpoint
-	Identities []Identity // that may answer: the pods and their waypoint
 }
 
 // IsServed reports whether ztunnel handles calls to the service's pods on this cluster.
@@ -108,16 +96,16 @@ func HasAmbientClient(set *state.Set, inbound, cluster *intent.Object) bool {
 	return false
 }
 
-// hasRemoteClient reports whether a client with some data plane may call from another cluster.
-func (p *service) hasRemoteClient(has func(intent.DataPlane) bool) bool {
+// hasRemoteClient reports whether a client with sidecars may call from another cluster.
+func (p *service) hasRemoteClient() bool {
 	return slices.ContainsFunc(p.clients, func(c Client) bool {
 		return slices.ContainsFunc(p.callersOf(&c), func(on intent.Path) bool {
-			return on != p.cluster.Path && has(ClientPlane(p.set, p.set.Get(c.Path), p.set.Get(on)))
+			return on != p.cluster.Path && !ClientPlane(p.set, p.set.Get(c.Path), p.set.Get(on)).HasZtunnel()
 		})
 	})
 }
 
-// planAmbient fills in p.Ambient, and takes from p.Callers those that it is for.
+// planAmbient fills in p.Ambient, and removes from p.Callers the clients that get no entry because of ambient mode.
 func planAmbient(p *service, out *report) {
 	if !p.set.MayUseAmbient() || !p.spec.HasSidecar() {
 		return
@@ -126,68 +114,46 @@ func planAmbient(p *service, out *report) {
 	if p.IsLocal {
 		if a.Plane = ServedPlane(p.set, p.inbound, p.cluster); a.IsServed() {
 			a.Waypoint.Name = WaypointOf(p.set, p.inbound, p.cluster)
-			a.IsGlobal = p.hasRemoteClient(intent.DataPlane.HasZtunnel)
 			p.Callers = nil // all share one entry, which selects the pods
 			checkAmbient(p, out)
 		}
 		return
 	}
-	with := func(has func(intent.DataPlane) bool) []CallerNamespace {
-		return callerNamespaces(slices.DeleteFunc(slices.Clone(p.clients), func(c Client) bool { return !has(p.planeOf(&c)) }))
+	var supported []Client
+	for _, c := range p.clients {
+		if !c.runsHere {
+			continue
+		}
+		if reason := RemoteCallRefusal(p.set, p.inbound, p.cluster, p.planeOf(&c)); reason != "" {
+			out.problem(c.Path, "%s", reason)
+			continue
+		}
+		supported = append(supported, c)
 	}
-	if p.Callers, a.Callers = with(intent.DataPlane.HasSidecars), with(intent.DataPlane.HasZtunnel); len(a.Callers) > 0 {
-		a.Identities = append(slices.Clone(p.Identities), waypointIdentity(p, p.inbound))
-		findAmbientEndpoints(p, out)
+	p.Callers = callerNamespaces(supported)
+}
+
+// RemoteCallRefusal returns why ambient mode prevents a client on a cluster from calling a service that
+// runs only on other clusters. It returns "" for all other calls.
+func RemoteCallRefusal(set *state.Set, inbound, cluster *intent.Object, clientPlane intent.DataPlane) string {
+	spec, servers := inbound.Spec.(*intent.InboundSpec), set.Reach(inbound).ServersFor(cluster.Path)
+	_, isLocal := slices.BinarySearch(servers, cluster.Path)
+	if isLocal || len(servers) == 0 || !spec.HasSidecar() {
+		return ""
 	}
+	hasSidecars := func(server intent.Path) bool {
+		return set.DataPlane(inbound.Path.Group(), spec.App, set.Get(server)).HasSidecars()
+	}
+	if !clientPlane.HasZtunnel() && slices.ContainsFunc(servers, hasSidecars) {
+		return ""
+	}
+	return "ambient mode does not support calls between clusters, so the client and the service need sidecars: " +
+		"set dataPlane to sidecar for both apps, or place the service on the client's cluster"
 }
 
 // planeOf returns the data plane of a client on this cluster.
 func (p *service) planeOf(c *Client) intent.DataPlane {
 	return ClientPlane(p.set, p.set.Get(c.Path), p.cluster)
-}
-
-// findAmbientEndpoints finds the other clusters that ztunnel can call.
-func findAmbientEndpoints(p *service, out *report) {
-	a := &p.Ambient
-	if findNameConflict(p, nil); p.NameConflict != "" {
-		out.problem(p.inbound.Path, "ambient clients can't reach it: they call other clusters by its Kubernetes name, which %s has on this cluster, too", p.NameConflict)
-		a.Callers = nil
-		return
-	}
-	for _, path := range p.servers {
-		if obstacle := ambientObstacle(p, p.set.Get(path)); obstacle != "" {
-			out.clusterProblem(p.inbound.Path, "ambient clients can't reach its instances on cluster %s: %s", path.ClusterName(), obstacle)
-		} else if s, ok := remoteEndpoint(p, path, intent.AmbientEastWest, out); ok {
-			s.Network = naming.Cluster(path.ClusterName()) // ztunnel has one gateway for a network, and clusters may share theirs
-			a.Endpoints = append(a.Endpoints, s)
-		}
-	}
-	if l := p.Locality; l.Mode == "weighted" {
-		a.Endpoints = applyWeights(p, a.Endpoints, l.Weights, out)
-	} else if len(l.Failover) > 0 {
-		out.problem(p.inbound.Path, "ambient clients prefer the nearest cluster, and ignore trafficPolicy.locality.failover: remove it, or use weights")
-	}
-	if len(a.Endpoints) > 0 {
-		checkAmbientRules(p, out)
-	}
-}
-
-// ambientObstacle says why ztunnel can't call the service on another cluster, or returns "".
-func ambientObstacle(p *service, server *intent.Object) string {
-	record := server.Spec.(*intent.ClusterSpec)
-	switch {
-	case !ServedPlane(p.set, p.inbound, server).HasZtunnel():
-		return "its gateway for sidecars does not take the tunnels of ztunnel. Set dataPlane mixed for app " + p.spec.App
-	case p.spec.Headless:
-		return "an ambient gateway can't lead to a headless service. Give the Service a cluster IP, or keep both apps on sidecars"
-	case record.TrustDomain != p.clusterSpec.TrustDomain || record.ClusterDomain != p.clusterSpec.ClusterDomain:
-		return "ztunnel needs the same trustDomain and clusterDomain on both. Keep both apps on sidecars"
-	case min(ReleaseOf(server), ReleaseOf(p.cluster)) < firstMultiClusterRelease:
-		return fmt.Sprintf("both clusters need Istio 1.%d for that", firstMultiClusterRelease)
-	case len(p.Identities) == 0 && WaypointOf(p.set, p.inbound, server) == "":
-		return "ztunnel must know the identity of the pods. Add app " + p.spec.App + " to the serviceAccounts of its group"
-	}
-	return ""
 }
 
 // checkAmbient reports the parts of the intents that ambient mode does not support where the service runs.
@@ -205,9 +171,6 @@ func checkAmbient(p *service, out *report) {
 		}
 	}
 	for _, c := range p.clients {
-		if len(c.Spec.CIDRs) > 0 && !p.callsOnlyThroughIngress(&c) && p.Ambient.IsGlobal {
-			out.problem(c.Path, "ambient calls from other clusters come from the address of the east-west gateway: if cidrs contain it, all of them are accepted. Identify the client by its service account")
-		}
 		for _, ap := range c.AccessPoints {
 			checkAmbientAccessPoint(p, ap, out)
 		}
@@ -220,7 +183,7 @@ func checkAmbientRules(p *service, out *report) {
 			out.problem(r.Path, "a waypoint routes the calls of all clients alike, so match.clients matches no ambient client: match a header")
 		}
 		if slices.ContainsFunc(r.Spec.Split, func(s routing.Split) bool { return s.Cluster != "" }) {
-			out.problem(r.Path, "a waypoint routes within its own cluster, so split can't choose one for ambient clients: use trafficPolicy.locality.weights")
+			out.problem(r.Path, "a waypoint routes within its own cluster, so split can't choose one for ambient clients: keep the service and its clients on sidecars")
 		}
 	}
 }

@@ -21,7 +21,7 @@ type CallerRoutes struct {
 
 	problems []Problem
 	plan     *service
-	waypoint *service // the service on the cluster whose waypoint routes the calls, once it is needed
+	waypoint *service // the service with the routes of its waypoint, once it is needed
 }
 
 // A Caller is a workload as its proxy knows it.
@@ -104,8 +104,10 @@ func (r *CallerRoutes) OfCaller(caller Caller, port intent.ServicePort) []CallRo
 	}
 	isAmbient := p.spec.HasSidecar() && caller.Plane.HasZtunnel()
 	switch {
-	case p.Ambient.IsServed() || isAmbient && !p.IsLocal && (len(p.Endpoints) == 0 || !caller.Plane.HasSidecars()):
+	case p.Ambient.IsServed():
 		return r.ambientRoutes(caller, isAmbient, port)
+	case isAmbient && !p.IsLocal: // see [RemoteCallRefusal]
+		return nil
 	case p.IsLocal && (!p.IsInMesh || p.HasKubernetesHost()):
 		return readRoutes(p, p.Routes, caller, p.KubernetesHost, []Endpoint{p.localEndpoint()}, port)
 	case !p.IsInMesh:
@@ -120,8 +122,11 @@ func (r *CallerRoutes) OfCaller(caller Caller, port intent.ServicePort) []CallRo
 
 // NamedServers returns the form of the service's per-cluster names, and the clusters that a caller can call by them.
 func (r *CallerRoutes) NamedServers(caller Caller) (pattern string, servers []intent.Path) {
+	if c := r.plan.client(caller.Client); c != nil {
+		caller.Plane = r.plan.planeOf(c)
+	}
 	for _, instance := range r.plan.Instances {
-		if slices.ContainsFunc(instance.Entries, func(e Entry) bool { return e.VisibleTo == caller.Namespace }) {
+		if !caller.Plane.HasZtunnel() && slices.ContainsFunc(instance.Entries, func(e Entry) bool { return e.VisibleTo == caller.Namespace }) {
 			servers = append(servers, instance.Cluster)
 		}
 	}
@@ -129,29 +134,20 @@ func (r *CallerRoutes) NamedServers(caller Caller) (pattern string, servers []in
 	return "{cluster}.{provider}." + r.Host, servers
 }
 
-// ambientRoutes returns the routes of a caller if it or the service is in ambient mode. ztunnel
-// chooses the cluster, and the waypoint there the version.
+// ambientRoutes returns the routes of a caller on a cluster where the service is in ambient mode.
 func (r *CallerRoutes) ambientRoutes(caller Caller, isAmbient bool, port intent.ServicePort) []CallRoute {
 	p, c := r.plan, r.plan.client(caller.Client)
-	servers := p.Ambient.Endpoints
-	if p.IsLocal {
-		servers = []Endpoint{p.localEndpoint()}
-	}
-	if len(servers) == 0 || c != nil && !isAmbient && p.Ambient.Plane == intent.Ambient && needsWaypointFor(p, c) {
+	if c != nil && !isAmbient && p.Ambient.Plane == intent.Ambient && needsWaypointFor(p, c) {
 		return nil
 	}
 	if isAmbient {
 		caller = Caller{} // a waypoint routes the calls of all clients alike
 	}
-	routes := r.waypointRoutes(servers[0].Cluster, caller, port)
-	for i, route := range routes {
-		routes[i].Shares = nil
-		for _, version := range route.Shares {
-			for _, share := range callShares(p, Destination{Weight: version.Weight}, servers) {
-				if share.Host, share.Version = version.Host, version.Version; isAmbient || p.Ambient.Plane == intent.Ambient {
-					share.TLSMode = intent.TLSMutual // HBONE
-				}
-				routes[i].Shares = append(routes[i].Shares, share)
+	routes := r.waypointRoutes(caller, port)
+	if isAmbient || p.Ambient.Plane == intent.Ambient {
+		for _, route := range routes {
+			for i := range route.Shares {
+				route.Shares[i].TLSMode = intent.TLSMutual // HBONE
 			}
 		}
 	}
@@ -159,21 +155,21 @@ func (r *CallerRoutes) ambientRoutes(caller Caller, isAmbient bool, port intent.
 }
 
 // waypointRoutes returns the routes on a cluster where the service is in ambient mode.
-func (r *CallerRoutes) waypointRoutes(cluster intent.Path, caller Caller, port intent.ServicePort) []CallRoute {
+func (r *CallerRoutes) waypointRoutes(caller Caller, port intent.ServicePort) []CallRoute {
 	if r.waypoint == nil {
-		r.waypoint = newService(r.plan.set, r.plan.inbounds[0], r.plan.set.Get(cluster), nil)
+		r.waypoint = newService(r.plan.set, r.plan.inbounds[0], r.plan.cluster, nil)
 		planService(r.waypoint, nil)
 	}
 	p := r.waypoint
 	return readRoutes(p, p.Ambient.Waypoint.Routes, caller, p.KubernetesHost, []Endpoint{p.localEndpoint()}, port)
 }
 
-// GatewayPorts returns the ports at which calls from this cluster reach the gateways of other clusters.
-func (r *CallerRoutes) GatewayPorts() map[intent.Path][]int {
-	out := map[intent.Path][]int{}
-	for _, s := range slices.Concat(r.plan.Endpoints, r.plan.reachable, r.plan.Ambient.Endpoints) {
-		if !s.IsLocal() && !slices.Contains(out[s.Cluster], s.Port) {
-			out[s.Cluster] = append(out[s.Cluster], s.Port)
+// GatewayPorts returns the port at which calls from this cluster reach the gateway of each other cluster.
+func (r *CallerRoutes) GatewayPorts() map[intent.Path]int {
+	out := map[intent.Path]int{}
+	for _, s := range slices.Concat(r.plan.Endpoints, r.plan.reachable) {
+		if !s.IsLocal() {
+			out[s.Cluster] = s.Port
 		}
 	}
 	return out
@@ -186,7 +182,7 @@ func (r *CallerRoutes) OfOthers(port intent.ServicePort) []CallRoute {
 	case !p.IsLocal:
 		return nil
 	case p.Ambient.IsServed():
-		return r.waypointRoutes(p.cluster.Path, Caller{}, port)
+		return r.waypointRoutes(Caller{}, port)
 	default:
 		return readRoutes(p, p.Routes, Caller{}, p.KubernetesHost, []Endpoint{p.localEndpoint()}, port)
 	}
@@ -196,7 +192,7 @@ func (r *CallerRoutes) OfOthers(port intent.ServicePort) []CallRoute {
 func (r *CallerRoutes) OfIngress(port intent.ServicePort) []CallRoute {
 	p := r.plan
 	if ingressUsesWaypoint(p) {
-		return r.waypointRoutes(p.cluster.Path, Caller{}, port)
+		return r.waypointRoutes(Caller{}, port)
 	}
 	table := &RouteTable{}
 	for _, l := range planIngress(p.ofInbound(), nil).Listeners {

@@ -60,8 +60,8 @@ func findEndpoints(p *service, out *report) {
 		} else if !p.spec.HasSidecar() {
 			out.clusterProblem(p.inbound.Path, "instances on cluster %s can't be reached from here: calls between clusters use mutual TLS, and with management.sidecarProxy no nothing terminates it there", path.ClusterName())
 		} else if !p.set.DataPlane(p.inbound.Path.Group(), p.spec.App, p.set.Get(path)).HasSidecars() {
-			out.clusterProblem(p.inbound.Path, "clients with sidecars can't reach its ambient instances on cluster %s, where nothing would terminate their mutual TLS: move the clients to ambient first, and keep app %s on sidecars until then", path.ClusterName(), p.spec.App)
-		} else if s, ok := remoteEndpoint(p, path, intent.EastWest, out); ok {
+			out.clusterProblem(p.inbound.Path, "clients with sidecars can't reach its ambient instances on cluster %s, where nothing would terminate their mutual TLS: set dataPlane to sidecar for app %s", path.ClusterName(), p.spec.App)
+		} else if s, ok := remoteEndpoint(p, path, out); ok {
 			p.Endpoints = append(p.Endpoints, s)
 		}
 	}
@@ -105,16 +105,13 @@ func setDistances(p *service) {
 
 // remoteEndpoint returns another cluster, which is reached through its east-west
 // gateway. It is false when there is no address to reach it at.
-func remoteEndpoint(p *service, path intent.Path, role intent.GatewayRole, out *report) (Endpoint, bool) {
-	g := remoteGateway(p, path, role, out)
+func remoteEndpoint(p *service, path intent.Path, out *report) (Endpoint, bool) {
+	g := remoteGateway(p, path, intent.EastWest, out)
 	if g == nil {
 		return Endpoint{}, false
 	}
 	record := p.set.Get(path).Spec.(*intent.ClusterSpec)
 	s := Endpoint{Cluster: path, Gateway: g, Port: TLSPort(g), Network: record.Network, Weight: 1}
-	if p.clusterSpec.DataPlane.HasZtunnel() || p.clusterSpec.Gateway(intent.AmbientEastWest) != nil {
-		s.Network = "" // with AMBIENT_ENABLE_MULTI_NETWORK, istiod drops endpoints of networks whose gateways it does not know
-	}
 	if s.Addresses = dialableAddresses(p, path, g, out); len(s.Addresses) == 0 {
 		return Endpoint{}, false
 	}
@@ -141,7 +138,7 @@ func remoteGateway(p *service, path intent.Path, r intent.GatewayRole, out *repo
 }
 
 // roleNouns names the gateway roles in messages.
-var roleNouns = map[intent.GatewayRole]string{intent.EastWest: "east-west", intent.AmbientEastWest: "eastwest-ambient", intent.Ingress: "ingress", intent.Egress: "egress"}
+var roleNouns = map[intent.GatewayRole]string{intent.EastWest: "east-west", intent.Ingress: "ingress", intent.Egress: "egress"}
 
 // checkLocalityOrder reports why local instances don't come first. With a host name among the
 // endpoints, such as the Kubernetes name, Istio orders them only by region and zone, see [Entry.IsOrderedByLabels].

@@ -8,8 +8,6 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-const ambientGatewayRoute = "the Service for ambient clients"
-
 // GatewayRoutes names all that callers on other clusters may ask the east-west gateways of a cluster for, to
 // reach the service of an inbound. It includes retained routes. A gateway takes every combination of a name, a
 // port and a subset, so a caller can rely on it as long as the list loses no element.
@@ -22,20 +20,15 @@ func GatewayRoutes(set *state.Set, inbound, cluster *intent.Object) (routes []st
 	} else {
 		return nil
 	}
-	if p.Ambient.IsGlobal {
-		routes = append(routes, ambientGatewayRoute)
-	}
-	if p.EastWestGateway != nil {
-		routes = append(routes, fmt.Sprint("gateway port ", TLSPort(p.EastWestGateway)))
-		for _, host := range append([]string{p.Host}, p.retained.hosts...) {
-			routes = append(routes, "name "+host)
-		}
-		for _, subset := range gatewaySubsets(p) {
-			routes = append(routes, "subset "+subset.Name)
-		}
-	}
-	if len(routes) == 0 {
+	if p.EastWestGateway == nil {
 		return nil
+	}
+	routes = append(routes, fmt.Sprint("gateway port ", TLSPort(p.EastWestGateway)))
+	for _, host := range append([]string{p.Host}, p.retained.hosts...) {
+		routes = append(routes, "name "+host)
+	}
+	for _, subset := range gatewaySubsets(p) {
+		routes = append(routes, "subset "+subset.Name)
 	}
 	for _, port := range slices.Concat(p.Ports, p.retained.ports) {
 		routes = append(routes, fmt.Sprint("port ", port.Port))
@@ -45,12 +38,8 @@ func GatewayRoutes(set *state.Set, inbound, cluster *intent.Object) (routes []st
 
 // GatewayRoutesNeeded returns the elements of [GatewayRoutes] that a share of the calls to a port needs on another
 // cluster, and the gateway that the calls go to.
-func (r *CallerRoutes) GatewayRoutesNeeded(server intent.Path, share *CallShare, port int, isAmbient bool) (routes []string, gateway *intent.Gateway) {
-	isServer := func(e Endpoint) bool { return e.Cluster == server }
-	if i := slices.IndexFunc(r.plan.Ambient.Endpoints, isServer); i >= 0 && (isAmbient || len(r.plan.Endpoints) == 0) {
-		return []string{ambientGatewayRoute, fmt.Sprint("port ", port)}, r.plan.Ambient.Endpoints[i].Gateway
-	}
-	i := slices.IndexFunc(r.plan.Endpoints, isServer)
+func (r *CallerRoutes) GatewayRoutesNeeded(server intent.Path, share *CallShare, port int) (routes []string, gateway *intent.Gateway) {
+	i := slices.IndexFunc(r.plan.Endpoints, func(e Endpoint) bool { return e.Cluster == server })
 	if i < 0 {
 		return nil, nil
 	}

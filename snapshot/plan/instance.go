@@ -22,10 +22,6 @@ func planInstances(p *service, out *report) (instances []Instance) {
 	if !p.spec.PerClusterNames {
 		return nil
 	}
-	if len(p.Ambient.Callers) > 0 {
-		out.problem(p.inbound.Path, "perClusterNames has no effect here, because ztunnel does not read the names in requests: keep its clients on this cluster on sidecars")
-		return nil
-	}
 	if !hasRemoteEndpoint(p.reachable) {
 		return nil
 	}

@@ -3,7 +3,6 @@ package plan
 import (
 	"cmp"
 	"slices"
-	"strconv"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
@@ -27,11 +26,7 @@ type ExternalService struct {
 	Gateway        *intent.Gateway // the egress gateway through which all calls leave, or nil
 	GatewayCallers []Identity      // whose calls the gateway passes on with the settings of Own
 
-	Waypoint       string  // through which the calls of ambient pods leave, or ""
-	WaypointPolicy *Policy // it limits who may call, because ztunnel shows the service to all namespaces
-
-	strandsAmbient bool // sidecars need the egress gateway, which ambient pods can't call
-	wantsGateway   bool // the intents ask for an egress gateway, even if the waypoint stands for it
+	hasAmbientRefusal bool // see [ExternalCallRefusal]
 }
 
 // An Outbound is one app's use of one port of an external service.
@@ -68,8 +63,11 @@ func (e *ExternalService) OutboundFor(port int, label string) *Outbound {
 // OwnsSharedObjects reports whether the planned outbound is the first.
 func (e *ExternalService) OwnsSharedObjects() bool { return e.Own == &e.Outbounds[0] }
 
-// LacksGateway reports whether calls must leave through an egress gateway, and there is none.
-func (e *ExternalService) LacksGateway() bool { return e.Own.Spec.EgressGateway && e.Gateway == nil }
+// IsBlocked reports whether calls must fail, because they can't leave the cluster as the intents require.
+func (e *ExternalService) IsBlocked() bool {
+	lacksGateway := e.Own.Spec.EgressGateway && e.Gateway == nil
+	return lacksGateway || e.hasAmbientRefusal
+}
 
 // HasCredentials reports whether any outbound has certificates.
 func (e *ExternalService) HasCredentials() bool {
@@ -82,33 +80,30 @@ func newExternalService(set *state.Set, unit, cluster *intent.Object) *ExternalS
 		if Concerns(set, other, cluster) && (other.Path == unit.Path || !set.IsLeftOut(other, state.WholeIntent, cluster.Path)) {
 			spec := other.Spec.(*intent.OutboundSpec)
 			e.Outbounds = append(e.Outbounds, Outbound{sourceOf(other), spec, serviceAccountOf(set, other.Path.Group(), spec.App)})
-			e.wantsGateway = spec.EgressGateway
 		}
 	}
 	if i := slices.IndexFunc(e.Outbounds, func(o Outbound) bool { return o.Path == unit.Path }); i >= 0 {
 		e.Own = &e.Outbounds[i]
 	}
-	e.chooseWaypoint(set, cluster)
 	return e
 }
 
 // planExternalService plans how apps call a service outside the mesh: directly from their
-// sidecars, through the cluster's egress gateway, or through a waypoint.
+// sidecars, or through the cluster's egress gateway.
 func planExternalService(set *state.Set, unit, cluster *intent.Object, out *report) *ExternalService {
 	e, record := newExternalService(set, unit, cluster), cluster.Spec.(*intent.ClusterSpec)
-	if e.strandsAmbient {
-		out.problem(unit.Path, "calls of ambient pods fail while sidecars of the namespace use the egress gateway: turn off egressGateway until all apps that call the host are ambient")
-	}
 	spec := e.Own.Spec
 	e.Addresses = e.addresses(set, cluster)
+	if reason := ExternalCallRefusal(set, unit, cluster); reason != "" {
+		out.problem(unit.Path, "%s", reason)
+		e.hasAmbientRefusal = true
+		return e
+	}
 	if spec.EgressGateway {
 		e.Gateway, e.GatewayCallers = findEgressGateway(unit, cluster, out), e.gatewayCallers(out)
 	}
-	if !e.LacksGateway() && spec.HasCredentials() && spec.TLS.CredentialName == "" && record.Delivery == intent.DeliverXDS {
+	if !e.IsBlocked() && spec.HasCredentials() && spec.TLS.CredentialName == "" && record.Delivery == intent.DeliverXDS {
 		out.problem(unit.Path, "this cluster takes no bundles (delivery xds), and certificates reach it in no other way: calls fail until the Secret of its bundle is applied. Set delivery to both, or name a Secret that is there in tls.credentialName")
-	}
-	if e.Waypoint != "" && e.OwnsSharedObjects() {
-		e.WaypointPolicy = e.waypointPolicy(out)
 	}
 	return e
 }
@@ -149,34 +144,37 @@ func (o *Outbound) gatewayRefusal() string {
 	return "the egress gateway refuses its calls, because nothing says which pods may use the client certificate: set appLabel, or add app " + o.Spec.App + " to the serviceAccounts of its group"
 }
 
-// waypointRefusal returns why the waypoint has no rule for an app's calls, or "". A waypoint has one set of
-// credentials for a port, those of its first outbound.
-func (e *ExternalService) waypointRefusal(o *Outbound) string {
-	switch {
-	case !o.Spec.HasSameCredentials(e.firstAt(o.Spec.Port).Spec):
-		return "its tls does not apply to ambient pods, because the waypoint has only the credentials of another outbound intent for this port: use the same ones, or another namespace"
-	case o.Spec.HasCredentials() && o.account == "":
-		return "calls of ambient pods are refused, because the waypoint can't tell by a label who may use the credentials: add app " + o.Spec.App + " to the serviceAccounts of its group"
+// CredentialRefusal returns why the app of an outbound can't use its credentials, or "".
+func CredentialRefusal(set *state.Set, unit *intent.Object) string {
+	spec := unit.Spec.(*intent.OutboundSpec)
+	if !spec.EgressGateway {
+		return ""
 	}
-	return ""
+	outbound := Outbound{Spec: spec, account: serviceAccountOf(set, unit.Path.Group(), spec.App)}
+	return outbound.gatewayRefusal()
 }
 
-// CredentialRefusal returns why the app of an outbound can't use its credentials on a cluster, or "".
-func CredentialRefusal(set *state.Set, unit, cluster *intent.Object) string {
-	e := newExternalService(set, unit, cluster)
-	switch {
-	case e.Own.Spec.EgressGateway:
-		return e.Own.gatewayRefusal()
-	case e.Waypoint != "" && set.DataPlane(unit.Path.Group(), e.Own.Spec.App, cluster).HasZtunnel():
-		return e.waypointRefusal(e.Own)
+// ExternalCallRefusal returns why ambient mode prevents the calls of an outbound on a cluster, or "".
+// The outbounds of a namespace share one ServiceEntry for a host, so one ambient app blocks them all.
+func ExternalCallRefusal(set *state.Set, unit, cluster *intent.Object) string {
+	if !set.MayUseAmbient() {
+		return ""
+	}
+	for other := range set.OutboundsWithSameHost(unit) {
+		spec := other.Spec.(*intent.OutboundSpec)
+		needsSidecar := spec.EgressGateway || spec.OriginatesTLS()
+		if needsSidecar && Concerns(set, other, cluster) && set.DataPlane(other.Path.Group(), spec.App, cluster).HasZtunnel() {
+			return "ambient mode does not support tls or egressGateway for an external service, so app " + spec.App +
+				" needs sidecars: set its dataPlane to sidecar, or remove these fields and let the app open TLS itself"
+		}
 	}
 	return ""
 }
 
 // EgressGateway returns the egress gateway through which calls of an outbound leave a cluster, or nil if
 // they leave it directly. canLeave is false if the gateway is missing, so that the calls fail.
-func EgressGateway(set *state.Set, unit, cluster *intent.Object) (gateway *intent.Gateway, canLeave bool) {
-	if !unit.Spec.(*intent.OutboundSpec).EgressGateway || newExternalService(set, unit, cluster).Waypoint != "" {
+func EgressGateway(unit, cluster *intent.Object) (gateway *intent.Gateway, canLeave bool) {
+	if !unit.Spec.(*intent.OutboundSpec).EgressGateway {
 		return nil, true
 	}
 	gateway = findEgressGateway(unit, cluster, nil)
@@ -195,43 +193,4 @@ func findEgressGateway(o, cluster *intent.Object, out *report) *intent.Gateway {
 		return g
 	}
 	return nil
-}
-
-// chooseWaypoint decides how the calls of ambient pods leave the cluster. ztunnel can neither open TLS nor
-// call an egress gateway: the waypoint does the first, and stands for the second.
-func (e *ExternalService) chooseWaypoint(set *state.Set, cluster *intent.Object) {
-	hasSidecars, hasZtunnel := false, false
-	for _, o := range e.Outbounds {
-		plane := set.DataPlane(o.Path.Group(), o.Spec.App, cluster)
-		hasSidecars, hasZtunnel = hasSidecars || plane.HasSidecars(), hasZtunnel || plane.HasZtunnel()
-	}
-	if !hasZtunnel || !slices.ContainsFunc(e.Outbounds, func(o Outbound) bool { return o.Spec.EgressGateway || o.Spec.OriginatesTLS() }) {
-		return
-	}
-	if e.strandsAmbient = hasSidecars && e.Outbounds[0].Spec.EgressGateway; e.strandsAmbient {
-		return
-	}
-	e.Waypoint = naming.Object(e.Outbounds[0].Path.Group(), naming.Waypoint)
-	for i, o := range e.Outbounds {
-		direct := *o.Spec
-		direct.EgressGateway, e.Outbounds[i].Spec = false, &direct
-	}
-}
-
-// waypointPolicy lets the apps of the outbounds call their ports.
-func (e *ExternalService) waypointPolicy(out *report) *Policy {
-	policy := &Policy{Kind: WaypointPolicy, Owner: e.Own.Path, Action: intent.Allow}
-	for _, o := range e.Outbounds {
-		if reason := e.waypointRefusal(&o); reason != "" {
-			out.problem(o.Path, "%s", reason)
-			continue
-		}
-		account := AnyAccount
-		if o.Spec.HasCredentials() || e.wantsGateway {
-			account = cmp.Or(o.account, AnyAccount)
-		}
-		callers := Callers{Identities: []Identity{{OwnTrustDomain, e.Namespace, account}}}
-		policy.Rules = append(policy.Rules, AccessRule{callers, portScopes([]string{strconv.Itoa(o.Spec.Port)})})
-	}
-	return policy
 }

@@ -242,7 +242,7 @@ func findEastWestGateway(p *service, out *report) {
 	if !p.Ambient.Plane.HasSidecars() {
 		return
 	}
-	if p.hasRemoteClients = p.hasRemoteClient(intent.DataPlane.HasSidecars); !p.hasRemoteClients {
+	if p.hasRemoteClients = p.hasRemoteClient(); !p.hasRemoteClients {
 		if p.hasRemoteClients = len(remoteIngressClusters(p)) > 0; !p.hasRemoteClients {
 			return
 		}

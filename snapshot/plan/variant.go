@@ -159,10 +159,9 @@ func outboundVariants(set *state.Set, outbound *intent.Object) VariantFunc {
 		}
 		hasGateway = hasGateway || other.Spec.(*intent.OutboundSpec).EgressGateway
 	}
-	hasPolicy := hasGateway || set.MayUseAmbient() // of the gateway or the waypoint, which names the callers
 	return func(cluster *intent.Object) Variant {
 		t := newTraits(make(traits, 0, 256), cluster).addPlacements(placements, cluster)
-		if hasPolicy {
+		if hasGateway { // the gateway's policy names the callers
 			t = t.addGateways(cluster).addText(cluster.Spec.(*intent.ClusterSpec).TrustDomain)
 		}
 		return t.variant()
@@ -333,7 +332,7 @@ func newTraits(t traits, cluster *intent.Object) traits {
 	}
 	return t.addText(istio.Version).addText(istio.Revision).addText(istio.RootNamespace).addText(istio.PathNormalization).
 		addText(spec.ClusterDomain).addText(string(spec.DataPlane)).addText(string(spec.Delivery)).
-		addBool(spec.TrustDomain == DefaultTrustDomain).addBool(spec.Gateway(intent.AmbientEastWest) != nil).
+		addBool(spec.TrustDomain == DefaultTrustDomain).
 		addBool(families.V4).addBool(families.V6).addBool(families.IsStated)
 }
 

@@ -52,18 +52,15 @@ var ztunnelKeys = []string{"source.ip", "source.namespace", "source.principal", 
 // IsL4Condition reports whether ztunnel evaluates conditions with a key.
 func IsL4Condition(key string) bool { return slices.Contains(ztunnelKeys, key) }
 
-// WaypointOf returns the name of the waypoint that an inbound or an outbound needs on a cluster, or "".
+// WaypointOf returns the name of the waypoint that an inbound needs on a cluster, or "".
 func WaypointOf(set *state.Set, unit, cluster *intent.Object) string {
-	group, isNeeded := unit.Path.Group(), false
-	switch spec := unit.Spec.(type) {
-	case *intent.InboundSpec:
-		isNeeded = ServedPlane(set, unit, cluster).HasZtunnel() && set.IsAppOnCluster(group, spec.App, cluster) &&
-			slices.ContainsFunc(append(overlappingInbounds(set, unit, cluster.Path), unit), func(o *intent.Object) bool { return NeedsL7(set, o) })
-	case *intent.OutboundSpec:
-		if set.MayUseAmbient() && set.IsAppOnCluster(group, spec.App, cluster) {
-			return newExternalService(set, unit, cluster).Waypoint
-		}
+	spec, isInbound := unit.Spec.(*intent.InboundSpec)
+	if !isInbound {
+		return ""
 	}
+	group := unit.Path.Group()
+	isNeeded := ServedPlane(set, unit, cluster).HasZtunnel() && set.IsAppOnCluster(group, spec.App, cluster) &&
+		slices.ContainsFunc(append(overlappingInbounds(set, unit, cluster.Path), unit), func(o *intent.Object) bool { return NeedsL7(set, o) })
 	if !isNeeded {
 		return ""
 	}

@@ -135,9 +135,7 @@ func (c *serviceCalls) addEntrances(out entrances, from caller, cluster intent.P
 						e.server, e.host, e.port = kind, r.Host, port.Port
 						out.add(e, cluster.ClusterName(), priority == 0)
 					}
-					for _, at := range gatewayPorts[server] {
-						add(entrance{gatewayPort: at})
-					}
+					add(entrance{gatewayPort: gatewayPorts[server]})
 					add(entrance{}) // a gateway has it along with any subset
 					add(entrance{subset: share.Subset})
 					if len(c.verdictAt(r, c.judgeOf(cluster, server), port, id, from.Client).Allow) > 0 {

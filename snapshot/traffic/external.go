@@ -66,7 +66,10 @@ func (t *trial) leaveMesh(s *survey) (hops []response.Hop) {
 	outbound := outbounds[max(0, slices.IndexFunc(outbounds, func(o *intent.Object) bool { return t.mayUse(s.set, o) }))]
 	spec, name := outbound.Spec.(*intent.OutboundSpec), t.name(outbound.Path)
 	add(response.HopName, unlessUnevaluated(passes("%s knows the host %s", &t.app, t.host), unevaluated))
-	gateway, canLeave := plan.EgressGateway(s.set, outbound, record)
+	if reason := plan.ExternalCallRefusal(s.set, outbound, record); reason != "" {
+		return add(response.HopRoute, refused(response.CauseNoEndpoints, outbound.Path, "", "%s", reason))
+	}
+	gateway, canLeave := plan.EgressGateway(outbound, record)
 	switch {
 	case !canLeave:
 		return add(response.HopGateway, refused(response.CauseNoGateway, t.cluster, t.editFix("Add one to its gateways", t.cluster), "%s has no egress gateway that can be used", t.cluster.ClusterName()))
@@ -79,7 +82,7 @@ func (t *trial) leaveMesh(s *survey) (hops []response.Hop) {
 		add(response.HopTLS, passes("the mesh opens %s TLS", strings.ToLower(spec.TLS.Mode)))
 	}
 	t.addNote("The host is outside the mesh, and may refuse the call itself.")
-	switch refusal := plan.CredentialRefusal(s.set, outbound, record); {
+	switch refusal := plan.CredentialRefusal(s.set, outbound); {
 	case !t.mayUse(s.set, outbound) && gateway != nil:
 		return add(response.HopPolicy, refused(response.CauseNotAClient, outbound.Path, "", "%s is for another app than %s", name, &t.app))
 	case !t.mayUse(s.set, outbound):
@@ -96,8 +99,8 @@ func (s *subject) isOwn(outbound *intent.Object) bool {
 	return outbound.Path.Group() == s.app.group && outbound.Spec.(*intent.OutboundSpec).App == s.app.name
 }
 
-// mayUse reports whether the app gets the settings of an outbound in its namespace. Only an egress gateway,
-// a waypoint and credentials tell apps apart.
+// mayUse reports whether the app gets the settings of an outbound in its namespace. Only an egress gateway
+// and credentials tell apps apart.
 func (s *subject) mayUse(set *state.Set, outbound *intent.Object) bool {
 	spec := outbound.Spec.(*intent.OutboundSpec)
 	if s.isOwn(outbound) || !spec.EgressGateway && !spec.HasCredentials() {

@@ -19,7 +19,6 @@ type departure struct {
 	routes      []plan.CallRoute
 	table       *plan.CallerRoutes // nil if the cluster lacks the service or its port
 	unevaluated []response.Unevaluated
-	isAmbient   bool
 	hiddenBy    intent.Path // the group whose sidecarScope hides the service from the client's proxy, or ""
 }
 
@@ -78,7 +77,8 @@ func (t *trial) depart(s *survey) (d departure) {
 	callDirectly := func(tlsMode string) []plan.CallRoute {
 		return []plan.CallRoute{{Shares: []plan.CallShare{{Weight: 100, Clusters: [][]intent.Path{{t.cluster}}, TLSMode: tlsMode}}}}
 	}
-	if d.isAmbient = !plane.HasSidecars(); inbound == nil {
+	isAmbient := !plane.HasSidecars()
+	if inbound == nil {
 		spec := t.service.Spec.(*intent.InboundSpec)
 		d.unevaluated = append(s.unevaluatedForHost(from, hostUse{host: t.host}), s.unevaluatedAtProxy(from, false)...)
 		d.name = t.newHop(response.HopName, t.cluster, refused(response.CauseUnknownName, "", "", "%s has no route for %s:%d", t.cluster.ClusterName(), t.host, t.port.Port))
@@ -100,10 +100,10 @@ func (t *trial) depart(s *survey) (d departure) {
 		if len(d.routes) == 0 {
 			host, d.routes = r.OwnHost, r.OfOthers(port)
 		}
-		if d.isAmbient && r.Service.HasSidecar() && !plan.ServedPlane(s.set, inbound, record).HasZtunnel() { // ztunnel has no routing rules
+		if isAmbient && r.Service.HasSidecar() && !plan.ServedPlane(s.set, inbound, record).HasZtunnel() { // ztunnel has no routing rules
 			host, d.routes = r.OwnHost, callDirectly(intent.TLSMutual)
 		}
-		if group := hidingGroup(s.set, record, t.app.namespace, s.set.Namespace(inbound.Path), r.OwnHost); group != "" && !d.isAmbient {
+		if group := hidingGroup(s.set, record, t.app.namespace, s.set.Namespace(inbound.Path), r.OwnHost); group != "" && !isAmbient {
 			host, d.routes, d.hiddenBy = r.OwnHost, callDirectly(intent.TLSNone), group
 		}
 	}
@@ -149,11 +149,12 @@ func (t *trial) explainNoRoute(c *serviceCalls, r *plan.CallerRoutes, isClient b
 			}
 		}
 	}
+	if reason := plan.RemoteCallRefusal(c.set, c.inbound, c.set.Get(t.cluster), plane); reason != "" {
+		return atRoute(refused(response.CauseNoEndpoints, inbound, "", "%s", reason))
+	}
 	role := intent.EastWest
 	if !r.Service.IsInMesh() {
 		role = intent.Ingress
-	} else if !plane.HasSidecars() {
-		role = intent.AmbientEastWest
 	}
 	hasGateway := func(server intent.Path) bool {
 		return server == t.cluster || slices.ContainsFunc(clusterSpec(c.set, server).GatewaysOf(role), func(g *intent.Gateway) bool { return len(g.Addresses) > 0 })
@@ -356,7 +357,7 @@ func (t *trial) arrive(d *departure, share *plan.CallShare, to response.Destinat
 // passGateway compares the needs of a call from another cluster with the routes of a server's gateway.
 func (t *trial) passGateway(d *departure, s *survey, share *plan.CallShare, server intent.Path) response.Outcome {
 	name, record, inbound := server.ClusterName(), s.set.Get(server), t.inboundIn(s.set)
-	needed, gateway := d.table.GatewayRoutesNeeded(server, share, t.port.Port, d.isAmbient)
+	needed, gateway := d.table.GatewayRoutesNeeded(server, share, t.port.Port)
 	switch {
 	case record == nil || t.latest.Get(server) == nil:
 		return unknown(response.CauseNotConfirmed, "", connectFix(t.cluster.ClusterName()), "%s is no longer registered", name)
@@ -372,7 +373,7 @@ func (t *trial) passGateway(d *departure, s *survey, share *plan.CallShare, serv
 	}
 	unevaluated, routes := t.callsOf(s, inbound).unevaluatedAtEastWestGateway(server), plan.GatewayRoutes(s.set, inbound, record)
 	if i := slices.IndexFunc(needed, func(route string) bool { return !slices.Contains(routes, route) }); i >= 0 {
-		return unlessUnevaluated(refused(response.CauseNoGatewayRoute, inbound.Path, "", "the gateway of %s has no route for the %s", name, strings.TrimPrefix(needed[i], "the ")), unevaluated)
+		return unlessUnevaluated(refused(response.CauseNoGatewayRoute, inbound.Path, "", "the gateway of %s has no route for the %s", name, needed[i]), unevaluated)
 	}
 	address := gateway.Addresses[0]
 	if !slices.ContainsFunc(clusterSpec(t.latest, server).Gateways, func(g intent.Gateway) bool { return slices.Contains(g.Addresses, address) }) {

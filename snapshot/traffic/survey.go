@@ -1,6 +1,7 @@
 package traffic
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -122,7 +123,7 @@ func (s *survey) addOutbound(unit *intent.Object) {
 			continue
 		}
 		s.work++
-		gateway, canLeave := plan.EgressGateway(s.set, unit, s.set.Get(cluster))
+		gateway, canLeave := plan.EgressGateway(unit, s.set.Get(cluster))
 		way := response.Way{Possible: canLeave}
 		if gateway != nil {
 			way.Gateways = []string{string(intent.Egress)}
@@ -139,7 +140,7 @@ func (s *survey) addOutbound(unit *intent.Object) {
 			tls = spec.TLS.Mode
 		}
 		way.Routes = []response.Route{{Shares: []response.Share{{Weight: 100, Clusters: [][]string{}, TLS: tls}}}}
-		if reason := plan.CredentialRefusal(s.set, unit, s.set.Get(cluster)); reason != "" {
+		if reason := cmp.Or(plan.ExternalCallRefusal(s.set, unit, s.set.Get(cluster)), plan.CredentialRefusal(s.set, unit)); reason != "" {
 			way.Possible, way.Problems = false, append(way.Problems, reason)
 		}
 		if s.set.IsLeftOut(unit, state.WholeIntent, cluster) {

@@ -21,8 +21,7 @@ import (
 	"github.com/meshwright/meshwright/test/proxy"
 )
 
-// declaredCalls has the calls that testdata/ambient.yaml declares, whatever the data plane. The pods far and
-// stranger are on the other cluster.
+// declaredCalls has the calls that testdata/ambient.yaml declares, whatever the data plane.
 var declaredCalls = []struct{ from, to, request, user, want string }{
 	{"near", "catalog.shop.mesh.internal:80", "POST /items/1", "", "catalog-v1 catalog-v2"},
 	{"near", "catalog.shop.mesh.internal:80", "GET /items/newest", "", "catalog-v2"},
@@ -32,18 +31,15 @@ var declaredCalls = []struct{ from, to, request, user, want string }{
 	{"near", "catalog-v1:8080", "GET /admin", "", "refused"},
 	{"other", "catalog.shop.svc.cluster.local:80", "GET /items/1", "", "refused"},
 	{"other", "catalog-v1:8080", "GET /items/1", "", "refused"},
-	{"far", "catalog.shop.mesh.internal:80", "GET /items/1", "", "catalog-v1 catalog-v2"},
-	{"far", "catalog.shop.mesh.internal:80", "POST /items/1", "", "refused"},
-	{"far", "catalog.shop.mesh.internal:80", "GET /prices", "", "refused"},
-	{"far", "catalog.shop.svc.cluster.local:80", "GET /items/new", "", "catalog-v2"},
-	{"stranger", "catalog.shop.mesh.internal:80", "GET /items/1", "", "refused"},
+	{"reader", "catalog.shop.mesh.internal:80", "GET /items/1", "", "catalog-v1 catalog-v2"},
+	{"reader", "catalog.shop.mesh.internal:80", "POST /items/1", "", "refused"},
+	{"reader", "catalog.shop.mesh.internal:80", "GET /prices", "", "refused"},
+	{"reader", "catalog.shop.svc.cluster.local:80", "GET /items/new", "", "catalog-v2"},
 	{"ingress", "catalog.example.com:80", "GET /items/new", "", "catalog-v2"},
 
 	{"near", "db.shop.mesh.internal:5432", "", "", "db"},
 	{"near", "db.shop.svc.cluster.local:5432", "", "", "db"},
 	{"other", "db.shop.svc.cluster.local:5432", "", "", "refused"},
-	{"far", "db.shop.mesh.internal:5432", "", "", "db"},
-	{"stranger", "db.shop.mesh.internal:5432", "", "", "refused"},
 
 	{"other", "orders.shop.mesh.internal:80", "GET /", "ann", "orders"},
 	{"other", "orders.shop.mesh.internal:80", "DELETE /", "ann", "refused"},
@@ -52,58 +48,43 @@ var declaredCalls = []struct{ from, to, request, user, want string }{
 	{"other", "orders:8080", "GET /", "", "refused"},
 	{"ingress", "orders.example.com:80", "GET /", "bob", "orders"},
 	{"ingress", "orders.example.com:80", "GET /", "", "refused"},
-
-	{"near", "pay.example.net:80", "GET /", "", "pay.example.net:443"},
 }
 
-// migration is a group with its servers on cluster a, and clients on a and b.
+// migration is a group with its servers and clients on cluster a.
 type migration struct {
 	*testing.T
 	node   *meshwright.Node
-	a, b   *site
+	a      *site
 	checks int
 }
 
 func (m *migration) putGroup(plane string) {
 	const on = "clusters: [{clusterProvider: edge, cluster: "
 	m.node.Put(m, "/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod", "{metadata: {name: prod}, spec: {namespace: shop, dataPlane: "+plane+
-		", serviceAccounts: {server: server, near: near, far: far}, placements: [{app: server, "+on+"a}]}, {app: near, "+on+"a}]}, {app: any, "+on+"a}]}, {app: far, "+on+"b}]}]}}")
+		", serviceAccounts: {server: server, near: near, reader: reader}, placements: [{app: server, "+on+"a}]}, {app: near, "+on+"a}]}, {app: any, "+on+"a}]}, {app: reader, "+on+"a}]}]}}")
 }
 
 func startMigration(t *testing.T) *migration {
 	m := &migration{T: t, node: meshwright.Start(t)}
-	m.node.Put(t, istiodCluster, `{metadata: {name: a}, spec: {network: a, authorities: [127.0.0.2], gateways: [{name: eastwest, role: eastwest, addresses: [192.0.2.1]},
-  {name: hbone, role: eastwest-ambient, addresses: [198.51.100.1]}, {name: ingress, role: ingress, addresses: [203.0.113.1]}]}}`)
-	m.node.Put(t, path.Dir(istiodCluster)+"/b", "{metadata: {name: b}, spec: {network: b, authorities: [127.0.0.3]}}")
+	m.node.Put(t, istiodCluster, `{metadata: {name: a}, spec: {network: a, authorities: [127.0.0.2], gateways: [{name: ingress, role: ingress, addresses: [203.0.113.1]}]}}`)
 	m.putGroup("sidecar")
 	m.node.Run(t, "", "apply", "-f", "testdata/ambient.yaml")
-	m.a, m.b = startSite(t, m.node, "a", 2, "AMBIENT_ENABLE_MULTI_NETWORK=true"), startSite(t, m.node, "b", 3)
+	m.a = startSite(t, m.node, "a", 2)
 	for _, name := range []string{"catalog-v1", "catalog-v2", "db", "orders"} {
 		app, version, _ := strings.Cut(name, "-")
 		m.a.addPod(t, "sidecar", "shop", name, "server", map[string]string{"app": app, "version": version})
 		m.a.addService(t, "shop", app, map[string]string{"app": app}, map[bool]string{true: "{name: tcp, port: 5432}", false: "{name: http, port: 80, targetPort: 8080}"}[app == "db"])
 	}
-	for name, s := range map[string]*site{"near": m.a, "other": m.a, "far": m.b, "stranger": m.b} {
-		s.addPod(t, "sidecar", "shop", name, name, map[string]string{"app": name})
+	for _, name := range []string{"near", "other", "reader"} {
+		m.a.addPod(t, "sidecar", "shop", name, name, map[string]string{"app": name})
 	}
-	for _, name := range []string{"eastwest", "ingress"} {
-		m.a.addPod(t, "router", "istio-system", name, name, map[string]string{"istio": name})
-	}
-	m.a.apply(t, "/apis/gateway.networking.k8s.io/v1/namespaces/istio-system/gateways/hbone", `{apiVersion: gateway.networking.k8s.io/v1, kind: Gateway, metadata: {labels: {topology.istio.io/network: a}},
-  spec: {gatewayClassName: istio-east-west, listeners: [{name: mesh, port: 15008, protocol: HBONE, tls: {mode: Terminate, options: {gateway.istio.io/tls-terminate-mode: ISTIO_MUTUAL}}}]}}`)
+	m.a.addPod(t, "router", "istio-system", "ingress", "ingress", map[string]string{"istio": "ingress"})
 	m.a.runControllers(t)
 	return m
 }
 
-func (m *migration) siteOf(pod string) *site {
-	if m.a.pods[pod] != nil {
-		return m.a
-	}
-	return m.b
-}
-
 func (m *migration) newTracer(ctx context.Context) *tracer {
-	return &tracer{t: m.T, ctx: ctx, server: m.a, envoys: map[*pod]*proxy.Config{}, ztunnels: map[*site]*proxy.Ztunnel{}}
+	return &tracer{t: m.T, ctx: ctx, envoys: map[*pod]*proxy.Config{}, ztunnels: map[*site]*proxy.Ztunnel{}}
 }
 
 // compare returns how the calls differ from the declared ones.
@@ -118,7 +99,7 @@ func (m *migration) compare() (err error) {
 		if call.Method, call.Path, _ = strings.Cut(c.request, " "); c.user != "" {
 			call.Claims = map[string]any{"iss": "id.example.com", "sub": c.user}
 		}
-		if got := r.trace(m.siteOf(c.from), m.siteOf(c.from).pods[c.from], host, call); got != c.want {
+		if got := r.trace(m.a, m.a.pods[c.from], host, call); got != c.want {
 			err = errors.Join(err, fmt.Errorf("%v: got %s", c, got))
 		}
 	}
@@ -139,25 +120,21 @@ func (m *migration) setPlane(plane string) {
 	m.putGroup(plane)
 	m.check(plane + " on the stream")
 	wait.Until(m, "the streams to be done", func() error {
-		for _, s := range []*site{m.a, m.b} {
-			var status response.XDSStatus
-			m.node.Get(m, path.Dir(istiodCluster)+"/"+s.name+"/status", &status)
-			if slices.ContainsFunc(status.Types, func(t response.TypeStatus) bool { return t.Acknowledged == nil || t.Acknowledged.Version != t.Wanted }) {
-				return fmt.Errorf("%s is behind", s.name)
-			}
+		var status response.XDSStatus
+		m.node.Get(m, istiodCluster+"/status", &status)
+		if slices.ContainsFunc(status.Types, func(t response.TypeStatus) bool { return t.Acknowledged == nil || t.Acknowledged.Version != t.Wanted }) {
+			return errors.New("the cluster is behind")
 		}
 		return nil
 	})
 	m.check(plane + " on the stream, without the retained objects")
-	for _, s := range []*site{m.a, m.b} {
-		s.install(m.T, m.node, func(what string) { m.check(plane + ", " + what + " on " + s.name) })
-	}
+	m.a.install(m.T, m.node, func(what string) { m.check(plane + ", " + what) })
 }
 
 func (m *migration) restart(name string, isAmbient bool) {
 	m.Helper()
-	m.siteOf(name).restart(m.T, name, isAmbient)
-	m.siteOf(name).runControllers(m.T)
+	m.a.restart(m.T, name, isAmbient)
+	m.a.runControllers(m.T)
 	m.check("the restart of " + name)
 }
 
@@ -170,7 +147,7 @@ func TestAmbientMigration(t *testing.T) {
 	if policies := m.newTracer(t.Context()).ztunnel(m.a).Policies; len(policies) > 0 {
 		t.Errorf("istiod now gives ztunnel the policies of a config source, so the installer need not: %v", policies)
 	}
-	clientsFirst := []string{"far", "stranger", "near", "other", "catalog-v1", "catalog-v2", "db", "orders"}
+	clientsFirst := []string{"reader", "near", "other", "catalog-v1", "catalog-v2", "db", "orders"}
 	m.setPlane("mixed")
 	for _, name := range clientsFirst {
 		m.restart(name, true)
@@ -194,20 +171,15 @@ func (m *migration) checkAmbient() {
 	if w := r.ztunnel(m.a).Resolve("shop", "db.shop.mesh.internal").Waypoint; w != nil {
 		m.Errorf("the database needs no waypoint, and has %v", w)
 	}
-	for _, c := range []struct {
-		from, host string
-		port       int
-	}{{"near", "catalog-v1", 8080}, {"other", "pay.example.net", 80}} {
-		if got := r.trace(m.a, m.a.pods[c.from], c.host, proxy.Call{Port: c.port, Method: "GET", Path: "/items/1"}); got != "refused" {
-			m.Errorf("%v: got %s, want refused", c, got)
-		}
+	if got := r.trace(m.a, m.a.pods["near"], "catalog-v1", proxy.Call{Port: 8080, Method: "GET", Path: "/items/1"}); got != "refused" {
+		m.Errorf("a call that bypasses the waypoint: got %s, want refused", got)
 	}
 	if ok, err := r.ztunnel(m.a).IsAllowed("db", proxy.Call{Port: 5432}); ok || err != nil {
 		m.Errorf("plain text is not refused: %v", err)
 	}
-	name, _, _ := strings.Cut(r.ztunnel(m.a).Resolve("shop", "pay.example.net").GetWaypoint().GetHostname().GetHostname(), ".")
+	name, _, _ := strings.Cut(r.ztunnel(m.a).Resolve("shop", "catalog.shop.mesh.internal").GetWaypoint().GetHostname().GetHostname(), ".")
 	for name, cluster := range r.envoy(m.a, m.a.pods[name]).Clusters {
-		if strings.Contains(name, "catalog") && cluster.LbPolicy.String() != "RANDOM" || strings.Contains(name, "pay") && !strings.Contains(cluster.String(), "kubernetes://pay") {
+		if strings.Contains(name, "catalog") && cluster.LbPolicy.String() != "RANDOM" {
 			m.Errorf("the waypoint lacks the traffic policy of %v", cluster)
 		}
 	}

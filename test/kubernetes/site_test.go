@@ -43,13 +43,12 @@ type pod struct {
 
 func (p *pod) identity() string { return "cluster.local/ns/" + p.Namespace + "/sa/" + p.ServiceAccount }
 
-func startSite(t *testing.T, node *meshwright.Node, name string, n int, env ...string) *site {
+func startSite(t *testing.T, node *meshwright.Node, name string, n int) *site {
 	s := &site{Cluster: Start(t), name: name, pods: map[string]*pod{}}
 	s.apply(t, "/api/v1/namespaces/istio-system", "{apiVersion: v1, kind: Namespace, metadata: {labels: {topology.istio.io/network: %s}}}", name)
 	s.apply(t, "/api/v1/namespaces/shop", "{apiVersion: v1, kind: Namespace}")
 	s.istiod = istiod.Start(t, istiod.Config{
-		ConfigSource: node.XDSAddr(n), Kubeconfig: s.Kubeconfig, Registries: "Kubernetes", Env: append(env, "PILOT_ENABLE_AMBIENT=true"),
-		MeshConfig: "serviceScopeConfigs: [{scope: GLOBAL, servicesSelector: {matchLabels: {istio.io/global: 'true'}}}]", // as in Istio's ambient profile
+		ConfigSource: node.XDSAddr(n), Kubeconfig: s.Kubeconfig, Registries: "Kubernetes", Env: []string{"PILOT_ENABLE_AMBIENT=true"},
 	})
 	return s
 }
@@ -108,9 +107,8 @@ func (s *site) runControllers(t *testing.T) {
 	var gateways gatewayv1.GatewayList
 	s.Get(t, "/apis/gateway.networking.k8s.io/v1/gateways", &gateways)
 	for _, g := range gateways.Items {
-		controller := map[gatewayv1.ObjectName]string{"istio-waypoint": "istio.io-mesh-controller", "istio-east-west": "istio.io-eastwest-controller"}[g.Spec.GatewayClassName]
-		if controller != "" && s.pods[g.Name] == nil {
-			labels := map[string]string{"gateway.networking.k8s.io/gateway-name": g.Name, "gateway.istio.io/managed": controller}
+		if g.Spec.GatewayClassName == "istio-waypoint" && s.pods[g.Name] == nil {
+			labels := map[string]string{"gateway.networking.k8s.io/gateway-name": g.Name, "gateway.istio.io/managed": "istio.io-mesh-controller"}
 			s.addPod(t, "waypoint", g.Namespace, g.Name, g.Name, labels)
 			s.addService(t, g.Namespace, g.Name, labels, "{name: mesh, port: 15008, appProtocol: hbone}")
 		}

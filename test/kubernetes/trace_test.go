@@ -16,14 +16,10 @@ import (
 	"github.com/meshwright/meshwright/test/proxy"
 )
 
-// The addresses of the east-west gateways of the server's cluster.
-const sidecarGateway, ambientGateway = "192.0.2.1:15443", "198.51.100.1:15008"
-
 // A tracer follows calls through the configurations that the istiods have at one moment.
 type tracer struct {
 	t        *testing.T
 	ctx      context.Context
-	server   *site
 	envoys   map[*pod]*proxy.Config
 	ztunnels map[*site]*proxy.Ztunnel
 	ends     map[string]bool // of the current call: pods that answer, "refused", or the fault
@@ -55,7 +51,7 @@ func (r *tracer) trace(s *site, from *pod, host string, call proxy.Call) string 
 	case s.pods[host] != nil:
 		r.toPod(s, s.pods[host], call, true)
 	case from.isAmbient:
-		r.toService(s, r.ztunnel(s).Resolve(from.Namespace, host), call, nil)
+		r.toService(s, r.ztunnel(s).Resolve(from.Namespace, host), call)
 	case call.Method == "":
 		r.toClusters(s, r.envoy(s, from), call, []string{proxy.Cluster(call.Port, "", host)}, nil)
 	default:
@@ -65,20 +61,14 @@ func (r *tracer) trace(s *site, from *pod, host string, call proxy.Call) string 
 	return strings.Join(slices.Sorted(maps.Keys(r.ends)), " ")
 }
 
-// toService follows a tunnel of ztunnel. From another cluster it must end at one of some identities.
-func (r *tracer) toService(s *site, service *workloadapi.Service, call proxy.Call, identities []string) {
-	verify := func(p *pod) {
-		if identities != nil && !slices.Contains(identities, "spiffe://"+p.identity()) {
-			r.end("(%s is none of %v)", p.identity(), identities)
-		}
-	}
+// toService follows a tunnel of ztunnel.
+func (r *tracer) toService(s *site, service *workloadapi.Service, call proxy.Call) {
 	if service == nil {
 		r.end("(no service)")
 		return
 	}
 	if name, _, ok := strings.Cut(service.GetWaypoint().GetHostname().GetHostname(), "."); ok {
 		waypoint := s.pods[name]
-		verify(waypoint)
 		clusters, err := r.envoy(s, waypoint).ThroughWaypoint(service.Hostname, call)
 		call.From, call.IP, call.Claims = waypoint.identity(), waypoint.IP, nil
 		r.toClusters(s, r.envoy(s, waypoint), call, clusters, err)
@@ -86,16 +76,10 @@ func (r *tracer) toService(s *site, service *workloadapi.Service, call proxy.Cal
 	}
 	for w, port := range r.ztunnel(s).Endpoints(service, call.Port) {
 		if p := s.pods[w.Name]; p != nil {
-			verify(p)
 			r.toPod(s, p, atPort(call, port), w.TunnelProtocol == workloadapi.TunnelProtocol_HBONE)
 			continue
 		}
-		gateway := fmt.Sprint(net.IP(w.GetNetworkGateway().GetAddress().GetAddress()), ":", w.GetNetworkGateway().GetHboneMtlsPort())
-		if _, err := r.envoy(r.server, r.server.pods["hbone"]).ThroughWaypoint(service.Hostname, proxy.Call{Port: call.Port}); err != nil || gateway != ambientGateway {
-			r.end("(gateway %s: %v)", gateway, err)
-			continue
-		}
-		r.toService(r.server, r.ztunnel(r.server).Resolve("", service.Hostname), call, append([]string{}, service.SubjectAltNames...))
+		r.end("(%s is not a pod)", w.Name)
 	}
 }
 
@@ -117,15 +101,7 @@ func (r *tracer) toClusters(s *site, envoy *proxy.Config, call proxy.Call, clust
 			r.end("(%s has no endpoints)", cluster)
 		}
 		for _, target := range envoy.Targets(cluster) {
-			if target.Addr != sidecarGateway {
-				r.toAddress(s, target, call)
-				continue
-			}
-			gateway, sni := r.envoy(r.server, r.server.pods["eastwest"]), strings.ReplaceAll(cluster, "|", "_.")
-			if !slices.Contains(gateway.FilterChainServerNames(15443), sni) {
-				r.end("(the gateway does not take %s)", sni)
-			}
-			r.toClusters(r.server, gateway, call, []string{sni}, nil)
+			r.toAddress(s, target, call)
 		}
 	}
 }
@@ -145,7 +121,7 @@ func (r *tracer) toAddress(s *site, target proxy.Target, call proxy.Call) {
 	for _, service := range services.Items {
 		switch name := service.Name + ".shop.svc.cluster.local"; host {
 		case service.Spec.ClusterIP: // an ingress gateway calls the waypoint
-			r.toService(s, r.ztunnel(s).Resolve("", name), call, nil)
+			r.toService(s, r.ztunnel(s).Resolve("", name), call)
 			return
 		case name:
 			for _, p := range s.selectPods(&service) {

@@ -27,7 +27,6 @@ spec:
   istio: { revision: canary, rootNamespace: mesh-root, pathNormalization: MERGE_SLASHES }
   gateways:
     - { name: cross, role: eastwest, selector: { gateway: cross }, ports: { tls: 16443 } }
-    - { name: hbone, role: eastwest-ambient }
     - { name: entry, role: ingress, selector: { istio: public }, ports: { http: 30070, https: 30071 } }
     - { name: exit, role: egress, selector: { app: out }, ports: { https: 8443 } }`
 
@@ -105,7 +104,6 @@ func TestPrepareCluster(t *testing.T) {
 		{"the network", injector.Global.Network, "north"},
 		{"the cluster's name", variable("istiod-canary", "CLUSTER_ID"), "depot"},
 		{"ambient mode", variable("istiod-canary", "PILOT_ENABLE_AMBIENT"), "true"},
-		{"ambient mode between networks", variable("istiod-canary", "AMBIENT_ENABLE_MULTI_NETWORK"), "true"},
 		{"the cluster domain", strings.Contains(get("deployment/istiod-canary", "{"+container+".args[*]}"), "--domain depot.internal"), true},
 
 		{"the east-west gateway", get("service/cross", ports), "LoadBalancer 15021:15021 16443:16443"},

@@ -8,7 +8,7 @@ import (
 	hcmv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/http_connection_manager/v3"
 )
 
-// ThroughWaypoint returns the clusters to which a waypoint or an ambient east-west gateway sends a call to
+// ThroughWaypoint returns the clusters to which a waypoint sends a call to
 // a service, or none if it refuses the call. The call has the port of the service.
 func (c *Config) ThroughWaypoint(host string, call Call) ([]string, error) {
 	name := fmt.Sprintf("inbound-vip|%d|%s|%s", call.Port, map[bool]string{true: "http", false: "tcp"}[call.isHTTP()], host)

@@ -213,7 +213,7 @@ func (a *assumptions) addCluster(p intent.Path, labels map[string]any) {
 	n := len(a.clusters)
 	spec := intent.ClusterSpec{Network: fmt.Sprint(unknown, n), TrustDomain: fmt.Sprint(unknown, n, ".invalid")}
 	address := netip.AddrFrom4([4]byte{198, 18, byte(n >> 8), byte(n)}) // RFC 2544 reserves the range for tests
-	for _, role := range []intent.GatewayRole{"eastwest", "eastwest-ambient", "ingress", "egress"} {
+	for _, role := range []intent.GatewayRole{"eastwest", "ingress", "egress"} {
 		spec.Gateways = append(spec.Gateways, intent.Gateway{Name: unknown + string(role), Role: role, Addresses: []string{address.String()}})
 	}
 	a.add(p, labels, spec)

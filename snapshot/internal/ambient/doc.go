@@ -10,6 +10,5 @@
 //     leaves an operation or a condition empty, the rule denies nothing.
 //   - Sidecars never call a waypoint, and ingress gateways only if the Service has a label.
 //   - A waypoint sees the port of the service, and the pods see the identity of the waypoint.
-//   - An east-west gateway takes calls for Kubernetes Services only, not for ServiceEntries.
 //   - ztunnel ignores exportTo. Of the services at one address it takes that of the caller's namespace.
 package ambient

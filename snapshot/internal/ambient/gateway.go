@@ -1,8 +1,6 @@
 package ambient
 
 import (
-	"net/netip"
-
 	"google.golang.org/protobuf/proto"
 	apitype "istio.io/api/type/v1beta1"
 	gatewayv1 "sigs.k8s.io/gateway-api/apis/v1"
@@ -15,11 +13,8 @@ import (
 const (
 	UseWaypointLabel        = "istio.io/use-waypoint"
 	IngressUseWaypointLabel = "istio.io/ingress-use-waypoint"
-	GlobalLabel             = "istio.io/global" // the east-west gateway takes calls for the Service
-	NetworkLabel            = "topology.istio.io/network"
 
-	ServiceAccountAnnotation      = "gateway.istio.io/service-account"
-	TrafficDistributionAnnotation = "networking.istio.io/traffic-distribution"
+	ServiceAccountAnnotation = "gateway.istio.io/service-account"
 
 	// NoWaypoint, as the value of UseWaypointLabel, overrides the waypoint of the namespace.
 	NoWaypoint = "none"
@@ -34,30 +29,6 @@ func Waypoint() proto.Message {
 		GatewayClassName: "istio-waypoint",
 		Listeners:        []gatewayv1.Listener{{Name: "mesh", Port: hbonePort, Protocol: "HBONE"}},
 	}})
-}
-
-// RemoteGateway returns the spec of a Gateway that tells istiod where the east-west gateway of another
-// network is. istiod deploys nothing for it.
-func RemoteGateway(addresses []string, port int) proto.Message {
-	spec := gatewayv1.GatewaySpec{
-		GatewayClassName: "istio-remote",
-		Listeners:        []gatewayv1.Listener{{Name: "mesh", Port: gatewayv1.PortNumber(port), Protocol: "HBONE"}},
-	}
-	for _, a := range addresses[:min(len(addresses), 16)] { // the limit of the API
-		kind := gatewayv1.IPAddressType
-		if _, err := netip.ParseAddr(a); err != nil {
-			kind = gatewayv1.HostnameAddressType
-		}
-		spec.Addresses = append(spec.Addresses, gatewayv1.GatewaySpecAddress{Type: &kind, Value: a})
-	}
-	return kubernetes.NewSpec(&gatewayv1.Gateway{Spec: spec})
-}
-
-// RemoteAddress returns the address of the i-th endpoint that is behind the gateway of another network.
-// Nobody dials it, but istiod tells endpoints apart by their addresses.
-func RemoteAddress(i int) string {
-	i++
-	return netip.AddrFrom4([4]byte{240, byte(i >> 16), byte(i >> 8), byte(i)}).String()
 }
 
 // Target returns the reference by which a policy applies to a Service or a ServiceEntry at its waypoint.

@@ -40,7 +40,7 @@ func Limitation(spec proto.Message) string {
 			return "a VirtualService and its subsets have no effect on ambient pods unless the host has a waypoint: write routing rules, which bring one"
 		}
 	case *networking.DestinationRule:
-		return "a DestinationRule has no effect on ambient pods unless the host has a waypoint: use the trafficPolicy of an inbound intent, or the tls of an outbound intent"
+		return "a DestinationRule has no effect on ambient pods unless the host has a waypoint: use the trafficPolicy of an inbound intent, or keep the app on sidecars"
 	case *security.AuthorizationPolicy:
 		if !IsL4(spec) {
 			return "ztunnel can't see HTTP, so on ambient pods such an ALLOW rule allows nothing, such a DENY rule denies too much or nothing, and CUSTOM and AUDIT do nothing" + remedy

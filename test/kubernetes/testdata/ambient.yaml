@@ -20,11 +20,11 @@ anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/
 metadata: {name: admin}
 spec: {action: DENY, url: [/admin], access: ['*']}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog/clients/far
-metadata: {name: far}
-spec: {app: far, appLabel: app=far, namespaces: [], cidrs: []}
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog/clients/reader
+metadata: {name: reader}
+spec: {app: reader, appLabel: app=reader, namespaces: [], cidrs: []}
 ---
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog/clients/far/access-points/read
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog/clients/reader/access-points/read
 metadata: {name: read}
 spec: {action: ALLOW, url: ['/items/*'], access: [GET], ports: [80]}
 ---
@@ -35,10 +35,6 @@ spec: {app: server, appLabel: app=db, serviceName: db, port: 5432, protocol: TCP
 anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/db/clients/near
 metadata: {name: near}
 spec: {app: near, appLabel: app=near, namespaces: [], cidrs: []}
----
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/db/clients/far
-metadata: {name: far}
-spec: {app: far, appLabel: app=far, namespaces: [], cidrs: []}
 ---
 anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/orders
 metadata: {name: orders}
@@ -56,7 +52,3 @@ spec: {action: ALLOW, url: ['*'], access: ['*'], users: [{issuer: id.example.com
 anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/orders/clients/any/access-points/keep
 metadata: {name: keep}
 spec: {action: DENY, url: ['*'], access: [DELETE]}
----
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/pay
-metadata: {name: pay}
-spec: {app: near, appLabel: app=near, externalServiceName: pay.example.net, port: 80, protocol: HTTP, tls: {mode: MUTUAL, credentialName: pay}}

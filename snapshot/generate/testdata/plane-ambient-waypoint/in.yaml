@@ -6,25 +6,14 @@ spec:
   zone: a
   dns: {provider: external-dns, zone: example.com}
   gateways:
-    - {name: hbone, role: eastwest-ambient, addresses: [198.51.100.1]}
     - {name: ingress, role: ingress, addresses: [203.0.113.1]}
     - {name: egress, role: egress}
----
-anchor: /v2/cluster-providers/edge/clusters/b
-spec:
-  dataPlane: ambient
-  region: eu
-  zone: b
-  gateways:
-    - {name: hbone, role: eastwest-ambient, addresses: [198.51.100.2]}
 ---
 anchor: /v2/cluster-providers/edge/clusters/c
 spec:
   dataPlane: ambient
   region: eu
   zone: c
-  gateways:
-    - {name: hbone, role: eastwest-ambient, addresses: [198.51.100.3]}
 ---
 anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
 spec:
@@ -33,7 +22,7 @@ spec:
   placements:
     - {app: server, clusters: [{clusterProvider: edge, cluster: a}]}
     - {app: near, clusters: [{clusterProvider: edge, cluster: a}]}
-    - {app: far, clusters: [{clusterProvider: edge, cluster: b}]}
+    - {app: far, clusters: [{clusterProvider: edge, cluster: a}]}
     - {app: spread, clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: c}]}
 ---
 anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
@@ -48,7 +37,7 @@ spec: {app: near, appLabel: app=near, namespaces: [], cidrs: []}
 anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/local/routing-rules/canary
 spec: {match: [{path: {prefix: /new}}], split: [{weight: 90, version: {labels: {version: v1}}}, {weight: 10, version: {labels: {version: v2}}}]}
 ---
-# Different clusters, the old name, and security details.
+# Access points.
 anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
 spec: {app: server, appLabel: app=remote, serviceName: remote, port: 80, targetPort: 8080, protocol: HTTP}
 ---
@@ -95,13 +84,6 @@ spec: {app: server, appLabel: app=legacy, serviceName: legacy, port: 80, targetP
 ---
 anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/legacy/clients/near
 spec: {app: near, appLabel: app=near, namespaces: [], cidrs: []}
----
-# Outbound.
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/pay
-spec: {app: near, appLabel: app=near, externalServiceName: pay.example.net, port: 80, protocol: HTTP, tls: {mode: MUTUAL, credentialName: pay}}
----
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/maps
-spec: {app: near, externalServiceName: maps.example.net, port: 443, protocol: TLS, egressGateway: true}
 ---
 # Any other Istio object.
 anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/istio-resources/filter

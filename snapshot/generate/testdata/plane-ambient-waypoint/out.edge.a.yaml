@@ -38,7 +38,6 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless
   labels:
     applyset.kubernetes.io/part-of: ""
-    istio.io/global: "true"
     istio.io/use-waypoint: mw-shop-prod-waypoint-qnbkx2holav26gww
   name: headless
   namespace: shop
@@ -815,7 +814,6 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
   labels:
     applyset.kubernetes.io/part-of: ""
-    istio.io/global: "true"
     istio.io/use-waypoint: mw-shop-prod-waypoint-qnbkx2holav26gww
   name: remote
   namespace: shop
@@ -1008,7 +1006,6 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
   labels:
     applyset.kubernetes.io/part-of: ""
-    istio.io/global: "true"
     istio.io/use-waypoint: mw-shop-prod-waypoint-qnbkx2holav26gww
   name: spread
   namespace: shop
@@ -1135,175 +1132,6 @@ spec:
   selector:
     matchLabels:
       app: spread
----
-apiVersion: networking.istio.io/v1
-kind: ServiceEntry
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/maps
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-    istio.io/use-waypoint: mw-shop-prod-waypoint-qnbkx2holav26gww
-  name: mw-shop-prod-maps-tcne6zqkw6pobcsb
-  namespace: shop
-spec:
-  exportTo:
-  - .
-  hosts:
-  - maps.example.net
-  ports:
-  - name: tls-443
-    number: 443
-    protocol: TLS
-  resolution: DNS
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/maps
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-maps-waypoint-wbt3qimxpjyv5njr
-  namespace: shop
-spec:
-  rules:
-  - from:
-    - source:
-        principals:
-        - cluster.local/ns/shop/sa/near
-    to:
-    - operation:
-        ports:
-        - "443"
-  targetRefs:
-  - group: networking.istio.io
-    kind: ServiceEntry
-    name: mw-shop-prod-maps-tcne6zqkw6pobcsb
----
-apiVersion: networking.istio.io/v1
-kind: ServiceEntry
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/pay
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-    istio.io/use-waypoint: mw-shop-prod-waypoint-qnbkx2holav26gww
-  name: mw-shop-prod-pay-a43fa6qdozpi5zle
-  namespace: shop
-spec:
-  exportTo:
-  - .
-  hosts:
-  - pay.example.net
-  ports:
-  - name: http-80
-    number: 80
-    protocol: HTTP
-    targetPort: 443
-  resolution: DNS
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/pay
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-pay-a43fa6qdozpi5zle
-  namespace: shop
-spec:
-  exportTo:
-  - shop
-  host: pay.example.net
-  trafficPolicy:
-    portLevelSettings:
-    - port:
-        number: 80
-      tls:
-        credentialName: pay
-        mode: MUTUAL
-        sni: pay.example.net
-        subjectAltNames:
-        - pay.example.net
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/pay
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-pay-selected-mlyjizhssspnuvha
-  namespace: shop
-spec:
-  exportTo:
-  - .
-  host: pay.example.net
-  trafficPolicy:
-    portLevelSettings:
-    - port:
-        number: 80
-      tls:
-        credentialName: pay
-        mode: MUTUAL
-        sni: pay.example.net
-        subjectAltNames:
-        - pay.example.net
-  workloadSelector:
-    matchLabels:
-      app: near
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/pay
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-pay-sidecars-6jflwbhg3vg53pl4
-  namespace: shop
-spec:
-  exportTo:
-  - .
-  host: pay.example.net
-  trafficPolicy:
-    portLevelSettings:
-    - port:
-        number: 80
-      tls:
-        caCertificates: system
-        mode: SIMPLE
-        sni: pay.example.net
-        subjectAltNames:
-        - pay.example.net
-  workloadSelector:
-    matchLabels:
-      security.istio.io/tlsMode: istio
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/pay
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-pay-waypoint-y4fs3m7hlupknkzl
-  namespace: shop
-spec:
-  rules:
-  - from:
-    - source:
-        principals:
-        - cluster.local/ns/shop/sa/near
-    to:
-    - operation:
-        ports:
-        - "80"
-  targetRefs:
-  - group: networking.istio.io
-    kind: ServiceEntry
-    name: mw-shop-prod-pay-a43fa6qdozpi5zle
 ---
 apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter

@@ -38,7 +38,6 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
   labels:
     applyset.kubernetes.io/part-of: ""
-    istio.io/global: "true"
     istio.io/use-waypoint: mw-shop-prod-waypoint-qnbkx2holav26gww
   name: spread
   namespace: shop
@@ -125,23 +124,32 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread/clients/far
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-far-allow-276hjsot5oarws5h
+  name: mw-shop-prod-spread-allow-debic5ophbubmcxi
   namespace: shop
 spec:
-  rules:
-  - from:
-    - source:
-        principals:
-        - cluster.local/ns/shop/sa/far
   targetRefs:
   - kind: Service
     name: spread
   - group: networking.istio.io
     kind: ServiceEntry
     name: mw-shop-prod-spread-wqwsnqynfyhzaztx
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-spread-allow-e7jzf6zqrrk55srh
+  namespace: shop
+spec:
+  selector:
+    matchLabels:
+      app: spread
 ---
 apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy

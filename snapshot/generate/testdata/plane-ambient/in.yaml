@@ -6,25 +6,14 @@ spec:
   zone: a
   dns: {provider: external-dns, zone: example.com}
   gateways:
-    - {name: hbone, role: eastwest-ambient, addresses: [198.51.100.1]}
     - {name: ingress, role: ingress, addresses: [203.0.113.1]}
     - {name: egress, role: egress}
----
-anchor: /v2/cluster-providers/edge/clusters/b
-spec:
-  dataPlane: ambient
-  region: eu
-  zone: b
-  gateways:
-    - {name: hbone, role: eastwest-ambient, addresses: [198.51.100.2]}
 ---
 anchor: /v2/cluster-providers/edge/clusters/c
 spec:
   dataPlane: ambient
   region: eu
   zone: c
-  gateways:
-    - {name: hbone, role: eastwest-ambient, addresses: [198.51.100.3]}
 ---
 anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
 spec:
@@ -33,7 +22,7 @@ spec:
   placements:
     - {app: server, clusters: [{clusterProvider: edge, cluster: a}]}
     - {app: near, clusters: [{clusterProvider: edge, cluster: a}]}
-    - {app: far, clusters: [{clusterProvider: edge, cluster: b}]}
+    - {app: far, clusters: [{clusterProvider: edge, cluster: a}]}
     - {app: spread, clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: c}]}
 ---
 anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
@@ -45,7 +34,7 @@ spec: {app: server, appLabel: app=local, serviceName: local, port: 80, targetPor
 anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/local/clients/near
 spec: {app: near, appLabel: app=near, namespaces: [], cidrs: []}
 ---
-# Different clusters, the old name, and security details.
+# Access points.
 anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
 spec: {app: server, appLabel: app=remote, serviceName: remote, port: 80, targetPort: 8080, protocol: HTTP}
 ---

@@ -11,20 +11,6 @@ metadata:
   name: shop
 spec: {}
 ---
-apiVersion: v1
-kind: Service
-metadata:
-  annotations:
-    argocd.argoproj.io/sync-options: Delete=false,Prune=false
-    helm.sh/resource-policy: keep
-    kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless
-  labels:
-    applyset.kubernetes.io/part-of: ""
-    istio.io/global: "true"
-  name: headless
-  namespace: shop
----
 apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
@@ -505,20 +491,6 @@ spec:
     targets:
     - 203.0.113.1
 ---
-apiVersion: v1
-kind: Service
-metadata:
-  annotations:
-    argocd.argoproj.io/sync-options: Delete=false,Prune=false
-    helm.sh/resource-policy: keep
-    kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
-  labels:
-    applyset.kubernetes.io/part-of: ""
-    istio.io/global: "true"
-  name: remote
-  namespace: shop
----
 apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
@@ -615,20 +587,6 @@ spec:
   selector:
     matchLabels:
       app: remote
----
-apiVersion: v1
-kind: Service
-metadata:
-  annotations:
-    argocd.argoproj.io/sync-options: Delete=false,Prune=false
-    helm.sh/resource-policy: keep
-    kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
-  labels:
-    applyset.kubernetes.io/part-of: ""
-    istio.io/global: "true"
-  name: spread
-  namespace: shop
 ---
 apiVersion: networking.istio.io/v1
 kind: ServiceEntry

@@ -11,20 +11,6 @@ metadata:
   name: shop
 spec: {}
 ---
-apiVersion: v1
-kind: Service
-metadata:
-  annotations:
-    argocd.argoproj.io/sync-options: Delete=false,Prune=false
-    helm.sh/resource-policy: keep
-    kustomize.toolkit.fluxcd.io/prune: disabled
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
-  labels:
-    applyset.kubernetes.io/part-of: ""
-    istio.io/global: "true"
-  name: spread
-  namespace: shop
----
 apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
@@ -103,17 +89,12 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread/clients/far
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-far-allow-sfnd33uks5fqvidj
+  name: mw-shop-prod-spread-allow-e7jzf6zqrrk55srh
   namespace: shop
 spec:
-  rules:
-  - from:
-    - source:
-        principals:
-        - cluster.local/ns/shop/sa/far
   selector:
     matchLabels:
       app: spread

@@ -7,7 +7,6 @@ spec:
   dns: {provider: external-dns, zone: example.com}
   gateways:
     - {name: eastwest, role: eastwest, addresses: [192.0.2.1]}
-    - {name: hbone, role: eastwest-ambient, addresses: [198.51.100.1]}
     - {name: ingress, role: ingress, addresses: [203.0.113.1]}
     - {name: egress, role: egress}
 ---
@@ -18,7 +17,6 @@ spec:
   zone: b
   gateways:
     - {name: eastwest, role: eastwest, addresses: [192.0.2.2]}
-    - {name: hbone, role: eastwest-ambient, addresses: [198.51.100.2]}
 ---
 anchor: /v2/cluster-providers/edge/clusters/c
 spec:
@@ -27,7 +25,6 @@ spec:
   zone: c
   gateways:
     - {name: eastwest, role: eastwest, addresses: [192.0.2.3]}
-    - {name: hbone, role: eastwest-ambient, addresses: [198.51.100.3]}
 ---
 anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
 spec:
@@ -36,7 +33,7 @@ spec:
   placements:
     - {app: server, clusters: [{clusterProvider: edge, cluster: a}]}
     - {app: near, clusters: [{clusterProvider: edge, cluster: a}]}
-    - {app: far, clusters: [{clusterProvider: edge, cluster: b}]}
+    - {app: far, dataPlane: sidecar, clusters: [{clusterProvider: edge, cluster: b}]}
     - {app: spread, clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: c}]}
 ---
 anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
@@ -98,13 +95,6 @@ spec: {app: server, appLabel: app=legacy, serviceName: legacy, port: 80, targetP
 ---
 anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/legacy/clients/near
 spec: {app: near, appLabel: app=near, namespaces: [], cidrs: []}
----
-# Outbound.
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/pay
-spec: {app: near, appLabel: app=near, externalServiceName: pay.example.net, port: 80, protocol: HTTP, tls: {mode: MUTUAL, credentialName: pay}}
----
-anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/maps
-spec: {app: near, externalServiceName: maps.example.net, port: 443, protocol: TLS, egressGateway: true}
 ---
 # Any other Istio object.
 anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/istio-resources/filter

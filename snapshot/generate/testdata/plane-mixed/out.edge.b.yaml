@@ -19,12 +19,12 @@ metadata:
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-headless-alias-lkpxcltggvktihk6
-  namespace: istio-system
+  namespace: shop
 spec:
   addresses:
   - 240.241.0.6
   exportTo:
-  - shop
+  - .
   hosts:
   - headless.shop.svc.cluster.local
   location: MESH_INTERNAL
@@ -42,7 +42,7 @@ metadata:
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-headless-i4t3zbqsgau6g2nw
-  namespace: istio-system
+  namespace: shop
 spec:
   addresses:
   - 240.241.0.6
@@ -54,7 +54,7 @@ spec:
     ports:
       http-80: 15443
   exportTo:
-  - shop
+  - .
   hosts:
   - headless.shop.mesh.internal
   location: MESH_INTERNAL
@@ -65,33 +65,6 @@ spec:
   resolution: STATIC
   subjectAltNames:
   - spiffe://cluster.local/ns/shop/sa/server
----
-apiVersion: networking.istio.io/v1
-kind: ServiceEntry
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless/clients/far
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-    istio.io/use-waypoint: none
-  name: mw-shop-prod-headless-ztunnel-7gwchu544i5iosvs
-  namespace: shop
-spec:
-  addresses:
-  - 240.241.0.6
-  exportTo:
-  - "~"
-  hosts:
-  - headless.shop.svc.cluster.local
-  location: MESH_INTERNAL
-  ports:
-  - name: http-80
-    number: 80
-    protocol: HTTP
-  resolution: STATIC
-  subjectAltNames:
-  - spiffe://cluster.local/ns/shop/sa/server
-  - spiffe://cluster.local/ns/shop/sa/mw-shop-prod-waypoint-qnbkx2holav26gww
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -170,12 +143,12 @@ metadata:
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-remote-alias-6tkodh335daefejc
-  namespace: istio-system
+  namespace: shop
 spec:
   addresses:
   - 240.241.0.2
   exportTo:
-  - shop
+  - .
   hosts:
   - remote.shop.svc.cluster.local
   location: MESH_INTERNAL
@@ -193,7 +166,7 @@ metadata:
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-remote-p5ij44sjwfqs7ww4
-  namespace: istio-system
+  namespace: shop
 spec:
   addresses:
   - 240.241.0.2
@@ -205,7 +178,7 @@ spec:
     ports:
       http-80: 15443
   exportTo:
-  - shop
+  - .
   hosts:
   - remote.shop.mesh.internal
   location: MESH_INTERNAL
@@ -216,38 +189,6 @@ spec:
   resolution: STATIC
   subjectAltNames:
   - spiffe://cluster.local/ns/shop/sa/server
----
-apiVersion: networking.istio.io/v1
-kind: ServiceEntry
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote/clients/far
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-    istio.io/use-waypoint: none
-  name: mw-shop-prod-remote-ztunnel-qlw4vvysoc5f6rag
-  namespace: shop
-spec:
-  addresses:
-  - 240.241.0.2
-  endpoints:
-  - address: 240.0.0.1
-    locality: eu/a
-    network: edge.a
-    weight: 1
-  exportTo:
-  - "~"
-  hosts:
-  - remote.shop.svc.cluster.local
-  location: MESH_INTERNAL
-  ports:
-  - name: http-80
-    number: 80
-    protocol: HTTP
-  resolution: STATIC
-  subjectAltNames:
-  - spiffe://cluster.local/ns/shop/sa/server
-  - spiffe://cluster.local/ns/shop/sa/mw-shop-prod-waypoint-qnbkx2holav26gww
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -316,27 +257,6 @@ spec:
         port:
           number: 80
 ---
-apiVersion: gateway.networking.k8s.io/v1
-kind: Gateway
-metadata:
-  annotations:
-    gateway.istio.io/service-account: hbone
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-    topology.istio.io/network: edge.a
-  name: mw-shop-prod-remote-edge-a-zoakr4fmyb35nddd
-  namespace: istio-system
-spec:
-  addresses:
-  - type: IPAddress
-    value: 198.51.100.1
-  gatewayClassName: istio-remote
-  listeners:
-  - name: mesh
-    port: 15008
-    protocol: HBONE
----
 apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
@@ -345,12 +265,12 @@ metadata:
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-spread-alias-cddlej4t2odzaviu
-  namespace: istio-system
+  namespace: shop
 spec:
   addresses:
   - 240.241.0.3
   exportTo:
-  - shop
+  - .
   hosts:
   - spread.shop.svc.cluster.local
   location: MESH_INTERNAL
@@ -368,7 +288,7 @@ metadata:
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-spread-wqwsnqynfyhzaztx
-  namespace: istio-system
+  namespace: shop
 spec:
   addresses:
   - 240.241.0.3
@@ -386,7 +306,7 @@ spec:
     ports:
       tcp-80: 15443
   exportTo:
-  - shop
+  - .
   hosts:
   - spread.shop.mesh.internal
   location: MESH_INTERNAL
@@ -397,43 +317,6 @@ spec:
   resolution: STATIC
   subjectAltNames:
   - spiffe://cluster.local/ns/shop/sa/spread
----
-apiVersion: networking.istio.io/v1
-kind: ServiceEntry
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread/clients/far
-    networking.istio.io/traffic-distribution: PreferClose
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-    istio.io/use-waypoint: none
-  name: mw-shop-prod-spread-ztunnel-xbl5m5gabt44wug6
-  namespace: shop
-spec:
-  addresses:
-  - 240.241.0.3
-  endpoints:
-  - address: 240.0.0.1
-    locality: eu/a
-    network: edge.a
-    weight: 1
-  - address: 240.0.0.2
-    locality: eu/c
-    network: edge.c
-    weight: 1
-  exportTo:
-  - "~"
-  hosts:
-  - spread.shop.svc.cluster.local
-  location: MESH_INTERNAL
-  ports:
-  - name: tcp-80
-    number: 80
-    protocol: TCP
-  resolution: STATIC
-  subjectAltNames:
-  - spiffe://cluster.local/ns/shop/sa/spread
-  - spiffe://cluster.local/ns/shop/sa/mw-shop-prod-waypoint-qnbkx2holav26gww
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -539,45 +422,3 @@ spec:
             int_value: 7000
             level: 6
             name: 18
----
-apiVersion: gateway.networking.k8s.io/v1
-kind: Gateway
-metadata:
-  annotations:
-    gateway.istio.io/service-account: hbone
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-    topology.istio.io/network: edge.a
-  name: mw-shop-prod-spread-edge-a-t3m5fzbobsjdh7ib
-  namespace: istio-system
-spec:
-  addresses:
-  - type: IPAddress
-    value: 198.51.100.1
-  gatewayClassName: istio-remote
-  listeners:
-  - name: mesh
-    port: 15008
-    protocol: HBONE
----
-apiVersion: gateway.networking.k8s.io/v1
-kind: Gateway
-metadata:
-  annotations:
-    gateway.istio.io/service-account: hbone
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-    topology.istio.io/network: edge.c
-  name: mw-shop-prod-spread-edge-c-zgqave7secqu65dv
-  namespace: istio-system
-spec:
-  addresses:
-  - type: IPAddress
-    value: 198.51.100.3
-  gatewayClassName: istio-remote
-  listeners:
-  - name: mesh
-    port: 15008
-    protocol: HBONE

@@ -38,7 +38,6 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
   labels:
     applyset.kubernetes.io/part-of: ""
-    istio.io/global: "true"
     istio.io/use-waypoint: mw-shop-prod-waypoint-qnbkx2holav26gww
   name: spread
   namespace: shop

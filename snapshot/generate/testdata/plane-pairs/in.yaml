@@ -1,14 +1,12 @@
 # Each data plane calls each other one across clusters, and within cluster a.
 anchor: /v2/cluster-providers/edge/clusters/a
-spec: {dataPlane: ambient, gateways: [{name: gateway, role: eastwest-ambient, addresses: [192.0.2.1]}]}
----
-anchor: /v2/cluster-providers/edge/clusters/b
-spec: {dataPlane: ambient, gateways: [{name: gateway, role: eastwest-ambient, addresses: [192.0.2.2]}]}
+spec: {dataPlane: ambient}
 ---
 anchor: /v2/cluster-providers/edge/clusters/c
 spec: {dataPlane: sidecar, gateways: [{name: gateway, role: eastwest, addresses: [192.0.2.3]}]}
 ---
 anchor: /v2/cluster-providers/edge/clusters/d
+metadata: {labels: {tier: web}}
 spec: {dataPlane: sidecar, gateways: [{name: gateway, role: eastwest, addresses: [192.0.2.4]}]}
 ---
 anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
@@ -16,7 +14,7 @@ spec:
   namespace: shop
   placements:
     - {app: cart, clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: c}]}
-    - {app: web, clusters: [{clusterProvider: edge, cluster: b}, {clusterProvider: edge, cluster: d}]}
+    - {app: web, selector: {matchLabels: {tier: web}}}
     - {app: old, dataPlane: sidecar, clusters: [{clusterProvider: edge, cluster: a}]}
 ---
 anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
@@ -38,3 +36,8 @@ spec: {app: old, appLabel: app=old, serviceAccount: old, namespaces: [], cidrs: 
 ---
 anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart/clients/old/access-points/read
 spec: {action: ALLOW, url: ['*'], access: [GET]}
+---
+# An ambient cluster is added after the intents were written. Its client gets no objects.
+anchor: /v2/cluster-providers/edge/clusters/b
+metadata: {labels: {tier: web}}
+spec: {dataPlane: ambient}

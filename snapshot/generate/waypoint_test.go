@@ -7,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	networking "istio.io/api/networking/v1alpha3"
 	security "istio.io/api/security/v1beta1"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -29,8 +28,8 @@ func (f *generatedFleet) labelOf(cluster intent.Path, kind, namespace, name, lab
 	return ""
 }
 
-// checkAmbient checks that every policy is where something enforces it, that exactly the waypoints
-// exist that are used, and that other clusters take the calls of ztunnel.
+// checkAmbient checks that every policy is where something enforces it, and that exactly the waypoints
+// exist that are used.
 func (f *generatedFleet) checkAmbient(t testing.TB, cluster *intent.Object) {
 	t.Helper()
 	used, existing := map[string]bool{}, map[string]bool{}
@@ -53,14 +52,6 @@ func (f *generatedFleet) checkAmbient(t testing.TB, cluster *intent.Object) {
 	for in := range f.set.List(intent.KindInbound, "") {
 		if slices.Contains(f.set.ServerClusters(in), cluster.Path) && plan.ServedPlane(f.set, in, cluster) == intent.Ambient {
 			checkZtunnelPolicies(t, f.set, in, cluster)
-		}
-	}
-	for r, entry := range specsOf[*networking.ServiceEntry](f, cluster.Path) {
-		for _, ep := range entry.Endpoints {
-			words, server := strings.Split(entry.Hosts[0], "."), intent.ParseClusterName(strings.Replace(ep.Network, ".", "/", 1))
-			if slices.Equal(entry.ExportTo, []string{"~"}) && f.labelOf(server, "Service", words[1], words[0], ambient.GlobalLabel) != "true" {
-				t.Errorf("%s on %s: the gateway of %s does not take its calls", nameOf(r), cluster.Path, server)
-			}
 		}
 	}
 }
@@ -99,7 +90,6 @@ func TestGoldenCasesInAmbientMode(t *testing.T) {
 				for o := range set.List(intent.KindCluster, "") {
 					spec := *o.Spec.(*intent.ClusterSpec)
 					spec.DataPlane = plane
-					spec.Gateways = append(slices.Clone(spec.Gateways), intent.Gateway{Name: "hbone", Role: intent.AmbientEastWest, Namespace: "istio-system", Addresses: []string{"gateway.example.com"}})
 					ops = append(ops, intent.Op{Method: intent.Put, Path: o.Path, Object: &intent.Object{Metadata: o.Metadata, Spec: &spec}})
 				}
 				checkFleet(t, fleettest.MustTransact(t, set, fleettest.Epoch, ops...))
