@@ -55,7 +55,7 @@ func (t *Tracker) RecordReport(cluster intent.Path, hash string, revision intent
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	next := intent.Acknowledgment{Cluster: cluster, Type: intent.AgentType, Version: hash, Revision: revision, At: t.now(), Agent: report}
-	next.Truncate()
+	next.Sanitize()
 	t.pending[acknowledgmentKey{cluster, next.Type}] = next
 	if report.OnlyRelays {
 		delete(t.pending, acknowledgmentKey{cluster, intent.BundleType})

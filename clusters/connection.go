@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/response"
 )
 
@@ -35,7 +36,7 @@ const AgentProtocol = "agent"
 // Connect records a new connection of a cluster. The caller must Close it.
 func (t *Tracker) Connect(cluster intent.Path, p response.Peer) *Connection {
 	for _, s := range []*string{&p.SNI, &p.Authority, &p.Node, &p.Revision} {
-		*s = truncate(*s)
+		*s = sanitizeName(*s)
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -56,7 +57,7 @@ func (t *Tracker) Connect(cluster intent.Path, p response.Peer) *Connection {
 func (c *Connection) Identify(node, istioRevision string) {
 	c.tracker.mu.Lock()
 	defer c.tracker.mu.Unlock()
-	c.peer.Node, c.peer.Revision = truncate(node), truncate(istioRevision)
+	c.peer.Node, c.peer.Revision = sanitizeName(node), sanitizeName(istioRevision)
 }
 
 // Sent records that a version of a type was sent. The type is named group/Kind.
@@ -101,7 +102,7 @@ func (c *Connection) Rejected(typeName, version, message string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if state := c.typeState(typeName); state != nil {
-		state.rejected = &response.Rejection{Version: truncate(version), Message: truncate(message), At: t.now()}
+		state.rejected = &response.Rejection{Version: sanitizeName(version), Message: sanitizeText(message), At: t.now()}
 	}
 }
 
@@ -137,9 +138,13 @@ func (c *Connection) typeState(typeName string) *typeState {
 // maxTextLength limits the texts of clients that are kept.
 const maxTextLength = 1024
 
-func truncate(s string) string {
+func sanitizeName(s string) string {
+	return field.SanitizeName(strings.Clone(s[:min(len(s), maxTextLength)])) // the copy frees a long original
+}
+
+func sanitizeText(s string) string {
 	if len(s) > maxTextLength {
 		s = s[:maxTextLength] + "…"
 	}
-	return strings.ToValidUTF8(s, "�")
+	return field.SanitizeText(s)
 }

@@ -35,7 +35,7 @@ func (t *Tracker) RecordInstallation(report intent.Acknowledgment) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	report.Type, report.IsFromAgent, report.At = intent.BundleType, true, t.now()
-	report.Truncate()
+	report.Sanitize()
 	t.pending[acknowledgmentKey{report.Cluster, report.Type}] = report
 }
 

@@ -154,6 +154,9 @@ func postBundle(r *request) (*rest.Response, error) {
 				"cluster %s was deleted, and may not register itself again: stop its installer, or have an admin create the cluster again, with its labels", p.ClusterName()))
 		}
 		next := *o
+		for _, text := range []*string{&next.Metadata.Description, &next.Metadata.UserData1, &next.Metadata.UserData2} {
+			*text = field.SanitizeText(*text)
+		}
 		if keepsMetadata && old != nil {
 			next.Metadata = old.Metadata
 		}

@@ -171,6 +171,13 @@ func TestPostBundle(t *testing.T) {
 	s.must(400, "POST", edge1+"/bundle", `{}`) // would remove the cluster's gateways
 }
 
+func TestPostBundleSanitizesMetadata(t *testing.T) {
+	s := start(t)
+	s.must(201, "POST", edge1+"/bundle", `{"metadata":{"description":"a\nb","userData1":"\u001b[2J","userData2":"\u009b2J"},"spec":{}}`)
+	got := s.must(200, "GET", edge1, "").decoded(t).(map[string]any)["metadata"].(map[string]any)
+	diff(t, "metadata", []any{"a; b", "?[2J", "?2J"}, []any{got["description"], got["userData1"], got["userData2"]})
+}
+
 // TestPostBundleKeepsMetadata changes a cluster's labels while an installer posts its
 // configuration without metadata. The labels must stay, and so must the apps that are
 // placed by them.

@@ -82,6 +82,6 @@ func (r *request) readReport(cluster intent.Path) (intent.Acknowledgment, error)
 			return next, problem.Malformed(field.Violation{Field: fmt.Sprintf("/objects/%d/state", i), Message: "must be Applied, Failed or Deleted"})
 		}
 	}
-	next.Truncate()
+	next.Sanitize()
 	return next, nil
 }

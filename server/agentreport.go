@@ -62,7 +62,7 @@ func (s *Server) recordReport(cluster intent.Path, in *agentpb.ReportRequest) (o
 		return askAgain, nil
 	default:
 		if facts, err = intent.DecodeClusterFacts(in.Facts); err != nil { // the report still counts
-			facts = &intent.ClusterFacts{Errors: []string{"the hub refuses the agent's facts: " + field.Clip(err.Error())}}
+			facts = &intent.ClusterFacts{Errors: []string{"the hub refuses the agent's facts: " + field.SanitizeText(field.Clip(err.Error()))}}
 		}
 	}
 	revision := intent.Revision(in.Revision)
@@ -87,7 +87,7 @@ func (s *Server) recordReport(cluster intent.Path, in *agentpb.ReportRequest) (o
 	return out, nil
 }
 
-// newAgentReport returns the report as the store keeps it. The Tracker truncates it.
+// newAgentReport returns the report as the store keeps it. The Tracker sanitizes it.
 func newAgentReport(in *agentpb.ReportRequest) *intent.AgentReport {
 	out := &intent.AgentReport{
 		Version: in.AgentVersion, Objects: int(in.Resources), Used: int(in.Accepted), HeldBack: in.HeldBack, Hold: newHold(in.Hold),

@@ -23,7 +23,7 @@ func (s *Server) recordInstallation(cluster intent.Path, in *agentpb.ReportReque
 	return isKnown
 }
 
-// newInstallation returns an agent's report about a bundle as the store keeps it. The Tracker truncates it.
+// newInstallation returns an agent's report about a bundle as the store keeps it. The Tracker sanitizes it.
 func newInstallation(cluster intent.Path, in *agentpb.Installation) intent.Acknowledgment {
 	out := intent.Acknowledgment{
 		Cluster: cluster, Version: in.Version, Revision: intent.Revision(in.Revision), Failed: max(int(in.Failed), len(in.Failures)), Error: in.Error,

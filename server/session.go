@@ -11,6 +11,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/snapshot"
@@ -157,11 +158,11 @@ func (s *session) logEnd(err error) {
 	}
 }
 
-// truncate limits the length of a client's text before it is logged or kept.
+// truncate limits the length of a client's text, and sanitizes it, before it is logged or kept.
 func truncate(text string) string {
 	const maxLength = 512
 	if len(text) > maxLength {
-		return text[:maxLength] + "…"
+		text = text[:maxLength] + "…"
 	}
-	return text
+	return field.SanitizeText(text)
 }

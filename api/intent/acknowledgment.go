@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/meshwright/meshwright/api/intent/field"
 )
 
 // Acknowledgment is the last version of one type of configuration that a
@@ -70,44 +72,59 @@ const MaxFailures = 20
 // maxFailureText limits each text of a failed object. Names of Kubernetes fit.
 const maxFailureText = 300
 
-// Truncate shortens a report to the limits of the store.
-func (a *Acknowledgment) Truncate() {
+// Sanitize shortens a report to the limits of the store, and makes its names and texts safe to print.
+// [DecodeClusterFacts] does so for the facts.
+func (a *Acknowledgment) Sanitize() {
 	a.Failures = slices.Clone(a.Failures[:min(len(a.Failures), MaxFailures)])
 	for i := range a.Failures {
-		a.Failures[i].Truncate()
+		a.Failures[i].Sanitize()
 	}
 	a.Repairs = slices.Clone(a.Repairs[:min(len(a.Repairs), MaxRepairs)])
 	for i := range a.Repairs {
-		a.Repairs[i].Truncate()
+		a.Repairs[i].Sanitize()
 		a.Repairs[i].At = a.Repairs[i].At.UTC().Truncate(time.Second)
 	}
-	truncateTexts(&a.Error)
+	sanitizeNames(&a.Version)
+	sanitizeTexts(&a.Error, &a.Digest)
 	if a.Agent == nil {
 		return
 	}
 	r := *a.Agent
 	r.Unused = slices.Clone(r.Unused[:min(len(r.Unused), MaxFailures)])
 	for i := range r.Unused {
-		r.Unused[i].Truncate()
+		r.Unused[i].Sanitize()
 	}
 	r.SurplusObjects = slices.Clone(r.SurplusObjects[:min(len(r.SurplusObjects), MaxFailures)])
 	for i := range r.SurplusObjects {
-		r.SurplusObjects[i].Truncate()
+		r.SurplusObjects[i].Sanitize()
 	}
 	r.Istiods = slices.Clone(r.Istiods[:min(len(r.Istiods), MaxFailures)])
 	for i := range r.Istiods {
-		truncateTexts(&r.Istiods[i].Name, &r.Istiods[i].Version)
+		sanitizeNames(&r.Istiods[i].Name, &r.Istiods[i].Version)
 	}
-	truncateTexts(&r.Version, &r.HeldBack, &r.Refusal, &r.AckError, &r.ReadError)
-	r.Hold = r.Hold.truncated()
+	sanitizeTexts(&r.Digest, &r.Version, &r.HeldBack, &r.Refusal, &r.AckError, &r.ReadError)
+	r.Hold = r.Hold.sanitized()
 	a.Agent = &r
 }
 
-// Truncate shortens the texts to the limit of the store.
-func (f *FailedObject) Truncate() { truncateTexts(&f.Kind, &f.Namespace, &f.Name, &f.Message) }
+// Sanitize shortens the names and the message to the limit of the store, and makes them safe to print.
+func (f *FailedObject) Sanitize() {
+	sanitizeNames(&f.Kind, &f.Namespace, &f.Name)
+	sanitizeTexts(&f.Message)
+}
 
-func truncateTexts(texts ...*string) {
-	for _, text := range texts {
-		*text = strings.ToValidUTF8((*text)[:min(len(*text), maxFailureText)], "")
+func sanitizeNames(names ...*string) {
+	for _, name := range names {
+		*name = field.SanitizeName(truncateText(*name))
 	}
+}
+
+func sanitizeTexts(texts ...*string) {
+	for _, text := range texts {
+		*text = truncateText(field.SanitizeText(truncateText(*text))) // joining lines makes a text longer
+	}
+}
+
+func truncateText(text string) string {
+	return strings.ToValidUTF8(text[:min(len(text), maxFailureText)], "")
 }

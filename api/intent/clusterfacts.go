@@ -3,7 +3,10 @@ package intent
 import (
 	"encoding/json"
 	"fmt"
+	"reflect"
 	"slices"
+
+	"github.com/meshwright/meshwright/api/intent/field"
 )
 
 // FactsType is the type of the acknowledgment with the facts of a cluster. Its version is their
@@ -120,8 +123,8 @@ type PortFacts struct {
 // IsKnown reports whether a service port may have the protocol.
 func (p Protocol) IsKnown() bool { return checkProtocol(p) == "" }
 
-// DecodeClusterFacts decodes the JSON that an agent has sent, and checks its limits. It ignores
-// unknown fields, because the agent may be newer than its hub.
+// DecodeClusterFacts decodes the JSON that an agent has sent, checks its limits, and sanitizes it. It
+// ignores unknown fields, because the agent may be newer than its hub.
 func DecodeClusterFacts(text []byte) (*ClusterFacts, error) {
 	if len(text) > MaxFactsBytes {
 		return nil, fmt.Errorf("the facts have %d bytes, and the limit is %d", len(text), MaxFactsBytes)
@@ -152,5 +155,33 @@ func DecodeClusterFacts(text []byte) (*ClusterFacts, error) {
 	if slices.Max(lengths) > MaxFactValues {
 		return nil, fmt.Errorf("a list of the facts has more than %d entries", MaxFactValues)
 	}
+	f.sanitize()
 	return f, nil
+}
+
+// sanitize makes the facts safe to print, and to quote in the advice of `meshwright doctor`.
+func (f *ClusterFacts) sanitize() {
+	for i, text := range f.Errors {
+		f.Errors[i] = field.SanitizeText(text)
+	}
+	sanitizeAllNames(reflect.ValueOf(f.Meshes))
+	sanitizeAllNames(reflect.ValueOf(f.Kubernetes))
+}
+
+// sanitizeAllNames treats every string in a value as a name, so that a new fact can't be overlooked.
+func sanitizeAllNames(v reflect.Value) {
+	switch v.Kind() {
+	case reflect.String:
+		v.SetString(field.SanitizeName(v.String()))
+	case reflect.Pointer:
+		sanitizeAllNames(v.Elem())
+	case reflect.Slice:
+		for i := range v.Len() {
+			sanitizeAllNames(v.Index(i))
+		}
+	case reflect.Struct:
+		for i := range v.NumField() {
+			sanitizeAllNames(v.Field(i))
+		}
+	}
 }

@@ -19,17 +19,17 @@ type HeldObject struct {
 	Name      string `json:"name"`
 }
 
-// truncated returns a copy within the limits of the store. The hold may be nil.
-func (h *Hold) truncated() *Hold {
+// sanitized returns a copy with valid names, within the limits of the store. The hold may be nil.
+func (h *Hold) sanitized() *Hold {
 	if h == nil {
 		return nil
 	}
 	out := *h
 	out.Objects = append([]HeldObject{}, h.Objects[:min(len(h.Objects), MaxFailures)]...)
 	for i := range out.Objects {
-		truncateTexts(&out.Objects[i].Kind, &out.Objects[i].Namespace, &out.Objects[i].Name)
+		sanitizeNames(&out.Objects[i].Kind, &out.Objects[i].Namespace, &out.Objects[i].Name)
 	}
-	truncateTexts(&out.Timeline)
+	sanitizeNames(&out.Timeline)
 	return &out
 }
 

@@ -50,7 +50,7 @@ func (r Result) String() string {
 // Object returns the result as a report lists it.
 func (r Result) Object() intent.FailedObject {
 	o := intent.FailedObject{Kind: r.Kind, Namespace: r.Namespace, Name: r.Name, Message: r.Message}
-	o.Truncate()
+	o.Sanitize()
 	return o
 }
 

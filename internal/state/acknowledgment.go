@@ -88,7 +88,7 @@ func (s *Set) acknowledge(c Command) (*Set, Result, error) {
 			return s, Result{Revision: s.revision}, intent.Errorf(intent.Malformed,
 				"acknowledgment %d: its type must be of 1 to %d bytes, its version of at most %d", i, maxAcknowledgmentText, maxAcknowledgmentText)
 		}
-		n.Truncate()
+		n.Sanitize()
 		n.At = normalizeTime(n.At)
 		key := acknowledgmentKey(n.Cluster, n.Type)
 		known, ok := open(tx.next.acknowledged).Get(key)
