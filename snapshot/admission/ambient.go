@@ -30,12 +30,10 @@ func validateAmbientCalls(old, next *state.Set, written, affectedUnits []intent.
 	}
 	for _, unit := range affectedUnits {
 		for _, caller := range writtenCallers(next, next.Get(unit), isWritten) {
-			before, after := ambientRefusals(old, caller), ambientRefusals(next, caller)
-			for _, cluster := range slices.Sorted(maps.Keys(after)) {
-				if before[cluster] != "" {
-					continue
-				}
-				refusal := plan.NewProblem("", "%s on cluster %s: %s", caller, cluster.ClusterName(), after[cluster])
+			refusals := plan.AddedAmbientRefusals(old, next, caller)
+			if len(refusals) > 0 {
+				cluster := slices.Min(slices.Collect(maps.Keys(refusals)))
+				refusal := plan.NewProblem("", "%s on cluster %s: %s", caller, cluster.ClusterName(), refusals[cluster])
 				if canRead != nil {
 					refusal = refusal.For(canRead)
 				}
@@ -64,28 +62,6 @@ func writtenCallers(set *state.Set, unit *intent.Object, isWritten map[intent.Pa
 		}
 	}
 	return callers
-}
-
-// ambientRefusals returns the clusters on which ambient mode prevents the calls of a client or an
-// outbound, with the reasons.
-func ambientRefusals(set *state.Set, path intent.Path) map[intent.Path]string {
-	caller := set.Get(path)
-	if caller == nil {
-		return nil
-	}
-	reasons := map[intent.Path]string{}
-	if caller.Kind() == intent.KindOutbound {
-		for _, cluster := range set.RecordsOf(set.OutboundClusters(caller)) {
-			reasons[cluster.Path] = plan.ExternalCallRefusal(set, caller, cluster)
-		}
-	} else {
-		inbound := set.Get(path.Inbound())
-		for _, cluster := range set.RecordsOf(set.ClientClusters(caller)) {
-			reasons[cluster.Path] = plan.RemoteCallRefusal(set, inbound, cluster, plan.ClientPlane(set, caller, cluster))
-		}
-	}
-	maps.DeleteFunc(reasons, func(_ intent.Path, reason string) bool { return reason == "" })
-	return reasons
 }
 
 // ambientFailoverWarnings warns of callers that would fail over with sidecars, and don't in ambient mode.

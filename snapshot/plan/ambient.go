@@ -151,6 +151,36 @@ func RemoteCallRefusal(set *state.Set, inbound, cluster *intent.Object, clientPl
 		"set dataPlane to sidecar for both apps, or place the service on the client's cluster"
 }
 
+// AddedAmbientRefusals returns the clusters on which ambient mode prevents the calls of a client or an
+// outbound in next, but not in old, with the reasons.
+func AddedAmbientRefusals(old, next *state.Set, caller intent.Path) map[intent.Path]string {
+	reasons := ambientRefusals(next, caller)
+	for cluster := range ambientRefusals(old, caller) {
+		delete(reasons, cluster)
+	}
+	return reasons
+}
+
+func ambientRefusals(set *state.Set, path intent.Path) map[intent.Path]string {
+	caller := set.Get(path)
+	if caller == nil {
+		return nil
+	}
+	reasons := map[intent.Path]string{}
+	if caller.Kind() == intent.KindOutbound {
+		for _, cluster := range set.RecordsOf(set.OutboundClusters(caller)) {
+			reasons[cluster.Path] = ExternalCallRefusal(set, caller, cluster)
+		}
+	} else {
+		inbound := set.Get(path.Inbound())
+		for _, cluster := range set.RecordsOf(set.ClientClusters(caller)) {
+			reasons[cluster.Path] = RemoteCallRefusal(set, inbound, cluster, ClientPlane(set, caller, cluster))
+		}
+	}
+	maps.DeleteFunc(reasons, func(_ intent.Path, reason string) bool { return reason == "" })
+	return reasons
+}
+
 // planeOf returns the data plane of a client on this cluster.
 func (p *service) planeOf(c *Client) intent.DataPlane {
 	return ClientPlane(p.set, p.set.Get(c.Path), p.cluster)

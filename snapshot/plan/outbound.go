@@ -162,8 +162,9 @@ func ExternalCallRefusal(set *state.Set, unit, cluster *intent.Object) string {
 	}
 	for other := range set.OutboundsWithSameHost(unit) {
 		spec := other.Spec.(*intent.OutboundSpec)
+		isDelivered := Concerns(set, other, cluster) && !set.IsLeftOut(other, state.WholeIntent, cluster.Path)
 		needsSidecar := spec.EgressGateway || spec.OriginatesTLS()
-		if needsSidecar && Concerns(set, other, cluster) && set.DataPlane(other.Path.Group(), spec.App, cluster).HasZtunnel() {
+		if isDelivered && needsSidecar && set.DataPlane(other.Path.Group(), spec.App, cluster).HasZtunnel() {
 			return "ambient mode does not support tls or egressGateway for an external service, so app " + spec.App +
 				" needs sidecars: set its dataPlane to sidecar, or remove these fields and let the app open TLS itself"
 		}

@@ -19,8 +19,8 @@ import (
 const maxLosses = 20
 
 // Losses returns a sentence for each way in which the changes between two Sets take protection from pods,
-// displace an intent by a conflict, or leave clusters without intents. Pods are taken to keep running
-// wherever policies have selected them.
+// displace an intent by a conflict, cut calls that need sidecars, or leave clusters without intents.
+// Pods are taken to keep running wherever policies have selected them.
 // Clusters that a rollout has reached, or will reach, are also judged with its change. The sentences name
 // only the intents and clusters that canSee allows; nil allows all.
 // It fails only if ctx ends.
@@ -96,11 +96,12 @@ func (l *losses) addRollout(ctx context.Context, old, next *state.Set, changes [
 // add adds the losses between two Sets on those clusters that count.
 func (l *losses) add(ctx context.Context, old, next *state.Set, changes []state.Change, counts func(cluster intent.Path) bool) {
 	var touched []intent.Path
-	hasIntents := false
+	hasIntents, changesPlane := false, false
 	for _, c := range changes {
 		switch c.Path.Kind() {
 		case intent.KindCluster:
 			touched = append(touched, c.Path)
+			changesPlane = changesPlane || c.Old != nil && c.New != nil && c.Old.Spec.(*intent.ClusterSpec).DataPlane != c.New.Spec.(*intent.ClusterSpec).DataPlane
 		case intent.KindRollout, intent.KindRetention:
 		default:
 			hasIntents = true
@@ -122,6 +123,11 @@ func (l *losses) add(ctx context.Context, old, next *state.Set, changes []state.
 	for _, unit := range units {
 		for found, clusters := range c.undeliveredParts(unit, touched) {
 			l.record(found, []intent.Path{unit}, keep(clusters))
+		}
+		if changesPlane {
+			for caller, clusters := range c.callsCutByAmbient(unit) {
+				l.record(loss{opening: "the calls of " + document.Name(caller) + " would fail, because they need sidecars"}, []intent.Path{caller}, keep(clusters))
+			}
 		}
 	}
 	for _, t := range c.targets(units) {
@@ -178,6 +184,26 @@ func (c *inspection) undeliveredParts(unit intent.Path, touched []intent.Path) m
 		if wasEnforced && plan.Concerns(c.next, is, after) && plan.ValidateAmbient(c.next, is, after) != nil {
 			found := loss{opening: "the ambient pods of " + document.Name(unit) + " would lose their policies, because of the cluster's delivery or Istio version"}
 			out[found] = append(out[found], cluster)
+		}
+	}
+	return out
+}
+
+// callsCutByAmbient returns the clusters on which ambient mode starts to prevent the calls of an outbound,
+// or of each client of an inbound.
+func (c *inspection) callsCutByAmbient(unit intent.Path) map[intent.Path][]intent.Path {
+	out := map[intent.Path][]intent.Path{}
+	add := func(caller intent.Path) {
+		if refusals := plan.AddedAmbientRefusals(c.old, c.next, caller); len(refusals) > 0 {
+			out[caller] = slices.Sorted(maps.Keys(refusals))
+		}
+	}
+	switch unit.Kind() {
+	case intent.KindOutbound:
+		add(unit)
+	case intent.KindInbound:
+		for client := range c.next.List(intent.KindClient, unit) {
+			add(client.Path)
 		}
 	}
 	return out

@@ -367,3 +367,34 @@ func defensesOfPods(objects []object, root, namespace, app string) (out []string
 	}
 	return out
 }
+
+func TestDataPlaneChangeThatCutsCalls(t *testing.T) {
+	const (
+		remote   = "on edge/c1: the calls of client p/ca/v1/g0/tg/in0/c would fail, because they need sidecars"
+		external = "on edge/c1: the calls of externalservice p/ca/v1/g0/tg/bank would fail, because they need sidecars"
+	)
+	for name, test := range map[string]struct {
+		cluster int
+		plane   intent.DataPlane
+		want    []string
+	}{
+		"the client turns ambient":  {1, intent.Ambient, []string{remote, external}},
+		"the service turns ambient": {0, intent.Ambient, []string{remote}},
+		"the service turns mixed":   {0, intent.Mixed, nil},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := fleettest.Fleet(t, 2)
+			m.MustApply(t, fleettest.PutOp(t, fleettest.InboundPath(0, 0).Parent()+"/outbound-intents/bank", &intent.OutboundSpec{
+				App: "client", ExternalServiceName: "bank.example.com", Port: 80, Protocol: "HTTP", TLS: &intent.OutboundTLS{Mode: intent.TLSSimple},
+			}))
+			old, path := m.Set(), fleettest.ClusterPath(test.cluster)
+			spec := *old.Get(path).Spec.(*intent.ClusterSpec)
+			spec.DataPlane = test.plane
+			m.MustApply(t, fleettest.PutOp(t, path, &spec, "index", fmt.Sprint(test.cluster)))
+			got, err := Losses(t.Context(), old, m.Set(), old.ChangesTo(m.Set(), []intent.Path{path}), nil)
+			if err != nil || !slices.Equal(got, test.want) {
+				t.Errorf("got %q and the error %v, want %q", got, err, test.want)
+			}
+		})
+	}
+}
