@@ -152,7 +152,7 @@ func (b *rowBuilder) addService(o *intent.Object, spec *intent.InboundSpec) {
 		ports = append(ports, describePort(p.Port, p.Protocol))
 	}
 	clients := b.names(intent.KindClient, o.Path)
-	if !b.Set.RestrictsCallers(o) {
+	if !intent.RestrictsCallers(o) {
 		clients = []string{"anybody"}
 	}
 	b.add("Host", b.Set.Host(o), b.Set.ExternalHost(o))
@@ -171,7 +171,7 @@ func (b *rowBuilder) addClient(o *intent.Object, spec *intent.ClientSpec) {
 		p := point.Spec.(*intent.AccessPointSpec)
 		calls[p.Action] = append(calls[p.Action], describeAccessPoint(p))
 	}
-	if !b.Set.RestrictsCallers(b.Set.Get(o.Path.Inbound())) {
+	if !intent.RestrictsCallers(b.Set.Get(o.Path.Inbound())) {
 		calls[intent.Allow] = []string{"all calls (the service admits anybody)"}
 	} else if !b.Set.RestrictsClient(o) {
 		calls[intent.Allow] = []string{"all calls"}

@@ -137,7 +137,7 @@ func (s *InboundSpec) RedirectsToHTTPS() bool {
 
 // NeedsOutsideToken reports whether callers outside the mesh need a token by default.
 func (s *InboundSpec) NeedsOutsideToken() bool {
-	return s.ExternalSupport && len(s.JWT) > 0 && s.EnforcesAccess()
+	return s.ExternalSupport && len(s.JWT) > 0 && s.restrictsCallers()
 }
 
 // IsWithinWildcard reports whether wildcard has the form *.example.com and covers host, which is

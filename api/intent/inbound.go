@@ -308,8 +308,10 @@ func SplitLabel(s string) (key, value string) {
 	return key, value
 }
 
-// EnforcesAccess reports whether the clients and access points of the inbound can refuse a call.
-func (s *InboundSpec) EnforcesAccess() bool {
+// RestrictsCallers reports whether only declared clients can call the ports of an inbound.
+func RestrictsCallers(inbound *Object) bool { return inbound.Spec.(*InboundSpec).restrictsCallers() }
+
+func (s *InboundSpec) restrictsCallers() bool {
 	return s.Authorization != AuthorizeOpen && !s.IsAudited()
 }
 

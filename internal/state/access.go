@@ -11,15 +11,10 @@ import (
 // transaction that removes the last such object writes the limit into the client or the inbound, so
 // that a revocation admits nobody.
 
-// RestrictsCallers reports whether only declared clients can call the ports of an inbound.
-func (s *Set) RestrictsCallers(inbound *intent.Object) bool {
-	return inbound.Spec.(*intent.InboundSpec).EnforcesAccess()
-}
-
 // RestrictsAddresses reports whether callers outside the mesh must be among the clients of an
 // inbound that have CIDRs. Otherwise they may call an exposed port from every address.
 func (s *Set) RestrictsAddresses(inbound *intent.Object) bool {
-	return s.ListsAddresses(inbound) && s.RestrictsCallers(inbound)
+	return s.ListsAddresses(inbound) && intent.RestrictsCallers(inbound)
 }
 
 // ListsAddresses is like [Set.RestrictsAddresses], whether or not the inbound's authorization

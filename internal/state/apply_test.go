@@ -371,7 +371,7 @@ func (s *scenario) ask(word, rest string) string {
 		fmt.Fprintf(&b, "\t%s\n", versionOf(s.set.Version(lengthen(path), version)))
 	case "CALLERS":
 		inbound := s.set.Get(lengthen(rest))
-		fmt.Fprintf(&b, "\tonly declared clients: %t\n", s.set.RestrictsCallers(inbound))
+		fmt.Fprintf(&b, "\tonly declared clients: %t\n", intent.RestrictsCallers(inbound))
 		if s.set.RestrictsAddresses(inbound) {
 			b.WriteString("\tonly their addresses from outside the mesh\n")
 		}

@@ -118,9 +118,9 @@ func enforcementWarnings(set *state.Set, inbound *intent.Object) clusterWarner {
 			return []string{"routing rules and traffic policy have no effect on ambient clients, because a service with management.sidecarProxy no gets no waypoint: remove that setting"}
 		case plan.WaypointOf(set, inbound, cluster) == "":
 			return nil
-		case len(spec.JWT) > 0 && !set.RestrictsCallers(inbound) && plane == intent.Ambient:
+		case len(spec.JWT) > 0 && !intent.RestrictsCallers(inbound) && plane == intent.Ambient:
 			out = append(out, "callers with sidecars or outside the mesh are refused, because only the waypoint checks tokens: move them to ambient mode")
-		case len(spec.JWT) > 0 && !set.RestrictsCallers(inbound) && plane == intent.Mixed:
+		case len(spec.JWT) > 0 && !intent.RestrictsCallers(inbound) && plane == intent.Mixed:
 			out = append(out, "nobody checks the tokens of calls that reach an ambient pod without the waypoint: set authorization to clients, or end the migration soon")
 		}
 		for other := range set.List(intent.KindInbound, group) {

@@ -21,7 +21,7 @@ func clientPlacementWarnings(set *state.Set, inbound *intent.Object) []plan.Prob
 // their group, so that every workload there is accepted. A client that lists namespaces
 // or CIDRs asks for that itself.
 func clientIdentityWarnings(set *state.Set, inbound *intent.Object) []plan.Problem {
-	if !set.RestrictsCallers(inbound) {
+	if !intent.RestrictsCallers(inbound) {
 		return nil
 	}
 	var out []plan.Problem
@@ -37,7 +37,7 @@ func clientIdentityWarnings(set *state.Set, inbound *intent.Object) []plan.Probl
 // missingClientWarnings warns of a service that nobody may call, and of clients that may call
 // nothing.
 func missingClientWarnings(set *state.Set, inbound *intent.Object) []plan.Problem {
-	if !set.RestrictsCallers(inbound) {
+	if !intent.RestrictsCallers(inbound) {
 		return nil
 	}
 	var out []plan.Problem

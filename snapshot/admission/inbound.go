@@ -29,7 +29,7 @@ func overlappingSelectorWarnings(set *state.Set, inbound *intent.Object) []plan.
 		if !runTogether(set, inbound, other) || !spec.HasSidecar() || !theirs.HasSidecar() {
 			continue
 		}
-		limits, limited := set.RestrictsCallers(inbound), set.RestrictsCallers(other)
+		limits, limited := intent.RestrictsCallers(inbound), intent.RestrictsCallers(other)
 		shared := plan.CommonPorts(plan.TargetPorts(spec.AllPorts()), other)
 		if intent.IsSameService(inbound, other) {
 			if spec.TLSMode() == intent.TLSNone && !spec.ExternalSupport && theirs.TLSMode() == intent.TLSMutual && len(shared) > 0 {

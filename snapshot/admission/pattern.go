@@ -14,7 +14,7 @@ const maxQuietList = 100
 
 // longListWarnings warns of clients whose trust domains are many, and are not replaced by a pattern.
 func longListWarnings(set *state.Set, inbound *intent.Object) (out []plan.Problem) {
-	if spec := inbound.Spec.(*intent.InboundSpec); spec.ExactPrincipals || !spec.HasSidecar() || !set.RestrictsCallers(inbound) {
+	if spec := inbound.Spec.(*intent.InboundSpec); spec.ExactPrincipals || !spec.HasSidecar() || !intent.RestrictsCallers(inbound) {
 		return nil
 	}
 	for client := range set.List(intent.KindClient, inbound.Path) {
@@ -56,7 +56,7 @@ func unregisteredDomainWarnings(next *state.Set, changes []state.Change) (out []
 
 func enforcedPatterns(set *state.Set) (patterns []state.DomainPattern) {
 	for client := range set.ClientsPlacedByLabel() {
-		if set.RestrictsCallers(set.Get(client.Path.Inbound())) {
+		if intent.RestrictsCallers(set.Get(client.Path.Inbound())) {
 			patterns = append(patterns, plan.ClientDomains(set, client).Patterns...)
 		}
 	}

@@ -24,7 +24,7 @@ func targetPortWarnings(set *state.Set, inbound *intent.Object) (out []plan.Prob
 	if admitsByPort(set, inbound) {
 		warnOfAssumption(inbound.Path, unknown)
 	}
-	if !spec.HasSidecar() || !set.RestrictsCallers(inbound) {
+	if !spec.HasSidecar() || !intent.RestrictsCallers(inbound) {
 		return out
 	}
 	for o := range set.List(intent.KindAccessPoint, inbound.Path) {
@@ -48,14 +48,14 @@ func targetPortWarnings(set *state.Set, inbound *intent.Object) (out []plan.Prob
 // admitsByPort reports whether the callers of an inbound are admitted to its own ports only: by a NetworkPolicy,
 // by a policy for some of several ports, or beside another inbound of the same pods.
 func admitsByPort(set *state.Set, inbound *intent.Object) bool {
-	spec, isRestricted := inbound.Spec.(*intent.InboundSpec), set.RestrictsCallers(inbound)
+	spec, isRestricted := inbound.Spec.(*intent.InboundSpec), intent.RestrictsCallers(inbound)
 	exposures, _ := spec.Exposures()
 	if isRestricted && (!spec.HasSidecar() || len(exposures) > 0 && len(exposures) < len(spec.AllPorts())) {
 		return true
 	}
 	for other := range set.InboundsWithSamePods(inbound) {
 		acceptsPlainText := spec.TLSMode() != intent.TLSMutual && other.Spec.(*intent.InboundSpec).TLSMode() == intent.TLSMutual
-		if runTogether(set, inbound, other) && (isRestricted || set.RestrictsCallers(other) || acceptsPlainText) {
+		if runTogether(set, inbound, other) && (isRestricted || intent.RestrictsCallers(other) || acceptsPlainText) {
 			return true
 		}
 	}

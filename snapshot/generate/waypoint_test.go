@@ -68,7 +68,7 @@ func checkZtunnelPolicies(t testing.TB, set *state.Set, inbound, cluster *intent
 			}
 		}
 	}
-	if set.RestrictsCallers(inbound) && !isClosed {
+	if intent.RestrictsCallers(inbound) && !isClosed {
 		t.Errorf("%s on %s: ztunnel lets everybody in", inbound.Path, cluster.Path)
 	}
 }

@@ -101,7 +101,7 @@ func planAccess(p *service, x *Ingress, out *report) Access {
 }
 
 // restrictsCallers reports whether calls are limited to declared clients at all.
-func (p *service) restrictsCallers() bool { return p.set.RestrictsCallers(p.inbound) }
+func (p *service) restrictsCallers() bool { return intent.RestrictsCallers(p.inbound) }
 
 // clientPolicies returns the policies of the declared clients. The inbound's authorization decides
 // who may call:
@@ -200,7 +200,7 @@ func openPolicies(p *service) []Policy {
 	var limited []intent.Path
 	var theirs []string
 	for _, other := range p.overlapping {
-		if otherSpec := other.Spec.(*intent.InboundSpec); otherSpec.HasSidecar() && p.set.RestrictsCallers(other) {
+		if otherSpec := other.Spec.(*intent.InboundSpec); otherSpec.HasSidecar() && intent.RestrictsCallers(other) {
 			limited = append(limited, other.Path)
 			theirs = append(theirs, TargetPorts(otherSpec.AllPorts())...)
 		}

@@ -102,7 +102,7 @@ func unprotectedPorts(p *service) (others []intent.Path, ports []intent.ServiceP
 // runs.
 func hasNetworkPolicy(set *state.Set, inbound *intent.Object) bool {
 	spec := inbound.Spec.(*intent.InboundSpec)
-	return !spec.HasSidecar() && !spec.IsAudited() && (!spec.IsInMesh() || set.RestrictsCallers(inbound))
+	return !spec.HasSidecar() && !spec.IsAudited() && (!spec.IsInMesh() || intent.RestrictsCallers(inbound))
 }
 
 // networkClient is a client as a NetworkPolicy describes it.

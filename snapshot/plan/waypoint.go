@@ -81,7 +81,7 @@ func NeedsL7(set *state.Set, inbound *intent.Object) bool {
 	}
 	for o := range set.List(intent.KindAccessPoint, inbound.Path) {
 		if isL7(o.Spec.(*intent.AccessPointSpec), spec) {
-			return set.RestrictsCallers(inbound)
+			return intent.RestrictsCallers(inbound)
 		}
 	}
 	return false
@@ -268,7 +268,7 @@ func directPolicies(p *service, policies []Policy, out *report) []Policy {
 
 // needsWaypointFor reports whether ztunnel alone can't judge the calls of a client.
 func needsWaypointFor(p *service, c *Client) bool {
-	return p.checksTokens() || p.set.RestrictsCallers(p.set.Get(c.Path.Inbound())) && slices.ContainsFunc(c.AccessPoints, func(ap AccessPoint) bool { return isL7(ap.Spec, p.spec) })
+	return p.checksTokens() || intent.RestrictsCallers(p.set.Get(c.Path.Inbound())) && slices.ContainsFunc(c.AccessPoints, func(ap AccessPoint) bool { return isL7(ap.Spec, p.spec) })
 }
 
 // deniesByL7Condition reports whether the pods have a DENY rule that ztunnel never matches.
@@ -281,6 +281,6 @@ func deniesByL7Condition(p *service) bool {
 // hasRestrictedPods reports whether the pods have an ALLOW policy, and so refuse whom none allows.
 func hasRestrictedPods(p *service) bool {
 	return slices.ContainsFunc(p.podInbounds(), func(o *intent.Object) bool {
-		return o.Spec.(*intent.InboundSpec).HasSidecar() && p.set.RestrictsCallers(o)
+		return o.Spec.(*intent.InboundSpec).HasSidecar() && intent.RestrictsCallers(o)
 	})
 }

@@ -38,17 +38,6 @@ type Config struct {
 	Origins     []intent.Path // the intents that made it
 }
 
-// Size returns the bytes of the encoded spec, with those of the name, the labels and the annotations.
-func (c *Config) Size() int {
-	size := proto.Size(c.Spec) + len(c.Namespace) + len(c.Name)
-	for _, m := range []map[string]string{c.Labels, c.Annotations} {
-		for key, value := range m {
-			size += len(key) + len(value)
-		}
-	}
-	return size
-}
-
 // Resource is an encoded and hashed [Config]. It is immutable, and all clusters that get
 // it share it.
 type Resource struct {

@@ -139,11 +139,11 @@ func unlistedWay(key callKey, cluster string, before, after *survey) response.Wa
 	switch {
 	case from.Kind == response.NodeApp:
 		return refusal("no intent declares it as a client any more")
-	case key.identity != "" && !after.set.RestrictsCallers(service):
+	case key.identity != "" && !intent.RestrictsCallers(service):
 		return refusal("no client calls it by this name from there any more")
 	case key.identity == "" && (record == nil || !after.set.IsAppOnCluster(service.Path.Group(), spec.App, record)):
 		return refusal("the service does not run there any more")
-	case !isUndeclared(&from) || i < 0 || !after.set.RestrictsCallers(service):
+	case !isUndeclared(&from) || i < 0 || !intent.RestrictsCallers(service):
 		return refusal("no intent offers this name and port to them any more")
 	}
 	return refusal(onlyClients)

@@ -127,7 +127,7 @@ func (s *survey) otherPorts(namespace, appLabel string, cluster intent.Path) (cl
 		if record == nil || !spec.HasSidecar() || !s.set.IsAppOnCluster(inbound.Path.Group(), spec.App, record) {
 			continue
 		}
-		open, isRestricted = append(open, spec.OpenPorts...), isRestricted || s.set.RestrictsCallers(inbound)
+		open, isRestricted = append(open, spec.OpenPorts...), isRestricted || intent.RestrictsCallers(inbound)
 		for _, port := range spec.AllPorts() {
 			listed = append(listed, port.PodPort())
 		}

@@ -36,7 +36,7 @@ func patternNotes(before, after *survey, inbound *intent.Object, cluster intent.
 }
 
 func principalPatterns(set *state.Set, inbound, cluster intent.Path) (out []principalPattern) {
-	if o := set.Get(inbound); o == nil || !set.RestrictsCallers(o) {
+	if o := set.Get(inbound); o == nil || !intent.RestrictsCallers(o) {
 		return nil
 	}
 	for o := range set.List(intent.KindClient, inbound) {

@@ -48,7 +48,7 @@ func (p *protection) addInbound(inbound, cluster *intent.Object) {
 		p.grants = map[intent.Path]plan.Policy{}
 	}
 	for _, policy := range u.Inbound.Access.Policies {
-		if policy.Kind == plan.ClientPolicy && policy.Action == intent.Allow && p.set.RestrictsCallers(inbound) {
+		if policy.Kind == plan.ClientPolicy && policy.Action == intent.Allow && intent.RestrictsCallers(inbound) {
 			p.grants[policy.Owner] = policy
 		}
 	}
@@ -317,7 +317,7 @@ func (p *protection) clientLosses(next *protection) (out []loss) {
 		}
 		switch {
 		case !hadGrant && slices.ContainsFunc(is.Origins, isNew):
-		case p.set.RestrictsCallers(p.set.Get(path.Inbound())) && p.set.RestrictsClient(client) && !next.set.RestrictsClient(next.set.Get(path)):
+		case intent.RestrictsCallers(p.set.Get(path.Inbound())) && p.set.RestrictsClient(client) && !next.set.RestrictsClient(next.set.Get(path)):
 			out = append(out, loss{opening: name + " could make every call to", closing: " (access: listed keeps it to its access points)"})
 		case hadGrant && !slices.ContainsFunc(is.Origins, isNewGrant):
 			if lost := lostLimits(&was, &is); len(lost) > 0 {

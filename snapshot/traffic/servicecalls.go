@@ -270,7 +270,7 @@ func (c *serviceCalls) mayAdmitNeighbors() bool {
 // mayAdmitOthers reports whether the pods on a cluster may accept calls of others than the declared clients.
 // It saves the evaluation for most services.
 func (c *serviceCalls) mayAdmitOthers(cluster intent.Path) bool {
-	if !c.set.RestrictsCallers(c.inbound) {
+	if !intent.RestrictsCallers(c.inbound) {
 		return true
 	}
 	if !c.inbound.Spec.(*intent.InboundSpec).HasSidecar() {
