@@ -89,9 +89,10 @@ demo: build-demo ## Start the example's two clusters with real proxies, and a sh
 
 ##@ Before you commit
 
+# Many tests wait for timers, so more packages run at once than there are processors.
 .PHONY: test
 test: ## Run the short tests of PACKAGES (all) with fixed seeds, and the commands in the documentation.
-	RAPID_SEED=1 $(GOTEST) -short -timeout=30m $(TESTFLAGS) $(PACKAGES)
+	RAPID_SEED=1 GOGC=400 $(GOTEST) -short -p=$$(($$(getconf _NPROCESSORS_ONLN) + 1)) -timeout=30m $(TESTFLAGS) $(PACKAGES)
 
 .PHONY: lint
 lint: ## Check the format, go.mod and the workflows, and run golangci-lint. The first run takes minutes.

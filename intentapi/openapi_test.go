@@ -33,8 +33,14 @@ type pathPattern struct {
 	template string
 }
 
-func newOpenAPIChecker(t testing.TB, text string) *openapiChecker {
+// openapiCheckers has the checkers by document. Tests share them, because compiling the schemas is slow.
+var openapiCheckers sync.Map
+
+func openAPICheckerFor(t testing.TB, text string) *openapiChecker {
 	t.Helper()
+	if c, ok := openapiCheckers.Load(text); ok {
+		return c.(*openapiChecker)
+	}
 	tree, err := jsonschema.UnmarshalJSON(strings.NewReader(text))
 	if err != nil {
 		t.Fatal(err)
@@ -47,6 +53,7 @@ func newOpenAPIChecker(t testing.TB, text string) *openapiChecker {
 		re := regexp.MustCompile("^" + regexp.MustCompile(`\{\w+\}`).ReplaceAllString(template, "[^/]+") + "$")
 		c.paths = append(c.paths, pathPattern{re, template})
 	}
+	openapiCheckers.Store(text, c)
 	return c
 }
 

@@ -176,7 +176,7 @@ func startWithSource(t testing.TB, wrap func(snapshot.Source) snapshot.Source, c
 	if err := store.WaitReady(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	s.openapi = newOpenAPIChecker(t, s.raw("GET", "/openapi.json", "").body)
+	s.openapi = openAPICheckerFor(t, s.raw("GET", "/openapi.json", "").body)
 	return s
 }
 

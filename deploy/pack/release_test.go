@@ -25,9 +25,12 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
-// buildSample builds testdata/sample for some platforms. It has one dependency, and compiles in seconds.
+// buildSample builds testdata/sample for some platforms. Each needs its own build of the standard library.
 func buildSample(t *testing.T, platforms ...string) (paths []string) {
 	t.Helper()
+	if testing.Short() {
+		t.Skip("make test-long runs this test")
+	}
 	for _, platform := range platforms {
 		goos, goarch, _ := strings.Cut(platform, "/")
 		dir := t.TempDir()
