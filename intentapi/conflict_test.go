@@ -146,7 +146,7 @@ func TestClusterRecordContradictsIntent(t *testing.T) {
 	}
 
 	expectConfirmation(`"gateways":[{"name":"ingress","role":"ingress","addresses":["192.0.2.9"],"ports":{"https":5432}}]`,
-		"on acme/mall: service games/app/v1/main/tg/db would have a conflict in spec.port, so the external exposure would be left out")
+		"on acme/mall: spec.port of service games/app/v1/main/tg/db would conflict with the cluster's record, so the external exposure would be left out")
 	n.games.put(200, mainGroup("games"), "?confirm=true", `"namespace":"games","dataPlane":"ambient","placements":[{"app":"web","clusters":[`+onMall+`]}]`)
 	expectConfirmation(mallGateway+`,"delivery":"xds"`,
 		"on acme/mall: the ambient pods of group games/app/v1/main would lose their policies, because of the cluster's delivery or Istio version")

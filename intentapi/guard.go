@@ -11,7 +11,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/traffic"
 )
 
-// The guard refuses a write that takes protection from pods or empties a cluster, unless the request
+// The guard refuses a write that takes protection or routes from a cluster, unless the request
 // has confirm=true. Two kinds of requests are exempt: those that only delete objects which they name,
 // and those for the resources of EMCO's orchestrator, whose clients can't confirm.
 

@@ -69,7 +69,7 @@ const UnconfirmedType = "urn:meshwright:problem:unconfirmed"
 // Unconfirmed returns the problem of status 409 for a write that needs confirmation. Each loss is
 // a sentence about one of its effects.
 func Unconfirmed(losses []string) *Problem {
-	p := New(http.StatusConflict, "the write takes protection from pods or empties a cluster: correct it, or confirm it with --confirm or ?confirm=true")
+	p := New(http.StatusConflict, "the write takes protection or routes from a cluster: correct it, or confirm it with --confirm or ?confirm=true")
 	p.Type = UnconfirmedType
 	for _, loss := range losses {
 		p.Errors = append(p.Errors, field.Violation{Message: loss})

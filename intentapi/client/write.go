@@ -12,7 +12,7 @@ import (
 // WriteOptions are the options that all writes have.
 type WriteOptions struct {
 	DryRun  bool
-	Confirm bool   // write even if that takes protection from pods or empties a cluster
+	Confirm bool   // write even if that takes protection or routes from a cluster
 	Rollout string // the strategy in JSON, if clusters get the change in waves
 }
 

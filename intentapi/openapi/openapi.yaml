@@ -188,7 +188,7 @@ components:
       name: confirm
       in: query
       description: >-
-        Carry out the write even if it takes protection from pods or empties a cluster. Without it, such a write gets a 409
+        Carry out the write even if it takes protection or routes from a cluster. Without it, such a write gets a 409
         of the type urn:meshwright:problem:unconfirmed, whose errors say who could then call what. A request that only
         deletes objects which it names needs no confirmation, and neither do the resources of EMCO's orchestrator.
       schema: { type: boolean, default: false }

@@ -121,7 +121,7 @@ func (l *losses) add(ctx context.Context, old, next *state.Set, changes []state.
 		return slices.DeleteFunc(clusters, func(cluster intent.Path) bool { return !counts(cluster) })
 	}
 	for _, unit := range units {
-		for found, clusters := range c.undeliveredParts(unit, touched) {
+		for found, clusters := range c.undeliveredParts(unit, touched, l.canSee) {
 			l.record(found, []intent.Path{unit}, keep(clusters))
 		}
 		if changesPlane {
@@ -154,7 +154,7 @@ func (l *losses) add(ctx context.Context, old, next *state.Set, changes []state.
 
 // undeliveredParts returns the clusters that keep a unit, but can no longer use a part of it: because
 // of a new conflict, or because the record of a touched cluster no longer supports ambient mode.
-func (c *inspection) undeliveredParts(unit intent.Path, touched []intent.Path) map[loss][]intent.Path {
+func (c *inspection) undeliveredParts(unit intent.Path, touched []intent.Path, canSee func(intent.Path, ...intent.Path) bool) map[loss][]intent.Path {
 	was, is := c.old.Get(unit), c.next.Get(unit)
 	if was == nil || is == nil {
 		return nil
@@ -171,7 +171,14 @@ func (c *inspection) undeliveredParts(unit intent.Path, touched []intent.Path) m
 		losing := slices.DeleteFunc(slices.Clone(conflict.Clusters), func(cluster intent.Path) bool {
 			return !contains(had, cluster) || c.old.IsLeftOut(was, conflict.Part, cluster)
 		})
-		found := loss{opening: fmt.Sprintf("%s would have a conflict in %s, so %s would be left out", document.Name(unit), conflict.Field(), conflict.Part)}
+		other := "the cluster's record"
+		if conflict.Other != "" {
+			other = "an intent that you may not read"
+			if canSee("", conflict.Other) {
+				other = document.Name(conflict.Other)
+			}
+		}
+		found := loss{opening: fmt.Sprintf("%s of %s would conflict with %s, so %s would be left out", conflict.Field(), document.Name(unit), other, conflict.Part)}
 		out[found] = state.UniteClusters(out[found], losing)
 	}
 

@@ -9,7 +9,7 @@ import (
 
 // AddConfirmFlag gives a command that writes the flag --confirm.
 func AddConfirmFlag(flags *pflag.FlagSet, confirm *bool) {
-	flags.BoolVar(confirm, "confirm", false, "Write even if that takes protection from pods or empties a cluster.")
+	flags.BoolVar(confirm, "confirm", false, "Write even if that takes protection or routes from a cluster.")
 }
 
 // PrintLosses prints the effects for which a write needs --confirm, if it has any.

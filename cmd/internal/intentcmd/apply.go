@@ -32,7 +32,7 @@ Clusters are applied first, then the rest from the top of the tree down. All obj
 transaction, which is applied whole or not at all. If there are more than 1,000 objects, or more than 1 MiB, they
 need several transactions, and apply says so. Warnings of the server go to standard error.
 
-A change that takes protection from pods or empties a cluster is refused, unless --confirm lets it pass.
+A change that takes protection or routes from a cluster is refused, unless --confirm lets it pass.
 
 With --dry-run and -o markdown, the output is a plan for the comment on a pull request. A viewer may run dry runs.
 

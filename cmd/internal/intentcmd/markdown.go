@@ -122,7 +122,7 @@ func (m *markdownPlan) summarize() string {
 		summary += " It has " + count(warnings, "warning") + "."
 	}
 	if losses > 0 {
-		summary += " **It takes protection from pods or empties a cluster, so it needs `--confirm`.**"
+		summary += " **It takes protection or routes from a cluster, so it needs `--confirm`.**"
 	}
 	if len(m.previews) > 1 {
 		summary += fmt.Sprintf(" It needs %d requests, and each was judged without the others.", len(m.previews))
