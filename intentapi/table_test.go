@@ -134,3 +134,15 @@ func TestTableStates(t *testing.T) {
 	s.confirmAll(first, "edge-1")
 	diff(t, "without placements", []any{[]string{"on no cluster"}, response.State("")}, []any{s.column("", "State"), s.tablePages("")[0].Rows[0].State})
 }
+
+// TestTableBuildsServiceOnce checks that the row of a client costs much less than the configuration of its service.
+func TestTableBuildsServiceOnce(t *testing.T) {
+	const clients = 100
+	s := start(t)
+	s.transact(200, "", chainClusters("dc", 9000, 1), chainClusters("shop", 0, 1), placeChainApps("dc", "shop"), chainInbound(chainService, ""), chainClients(chainService, clients, 0))
+	table := testing.AllocsPerRun(1, func() { diff(t, "status", 200, s.raw("GET", "/v2/table?kind=Client", "").status) })
+	build := testing.AllocsPerRun(1, func() { s.snapshots.Build(s.store.Set(), clustersPath+"/dc-9000") })
+	if table/clients > build/4 {
+		t.Errorf("a row takes %.0f allocations, and the configuration takes %.0f", table/clients, build)
+	}
+}

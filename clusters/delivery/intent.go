@@ -53,7 +53,7 @@ func (o *Observer) Intent(ctx context.Context, set *state.Set, p intent.Path, de
 		return o.isBuilt(set.Revision()) && (o.Snapshots.IsComplete() || !slices.ContainsFunc(listed, isMissing))
 	})
 	v := o.newView(ctx, set, listed...)
-	contents := v.newIntentContents(p, canRead)
+	contents := v.newIntentContents(p, canRead, o.Snapshots.Builder(set, p))
 	var all []*equalDeliveries
 	byKey := map[deliveryKey]*equalDeliveries{}
 	for _, cluster := range listed {
@@ -111,8 +111,8 @@ type intentContents struct {
 	byView  map[snapshot.ViewID]*intentContent
 }
 
-func (v *view) newIntentContents(p intent.Path, canRead func(intent.Path) bool) *intentContents {
-	return &intentContents{view: v, path: p, canRead: canRead, build: v.Snapshots.Builder(v.set, p), byView: map[snapshot.ViewID]*intentContent{}}
+func (v *view) newIntentContents(p intent.Path, canRead func(intent.Path) bool, build func(cluster intent.Path) *snapshot.Snapshot) *intentContents {
+	return &intentContents{view: v, path: p, canRead: canRead, build: build, byView: map[snapshot.ViewID]*intentContent{}}
 }
 
 // intentContent is the share of an intent in one view.

@@ -1,12 +1,14 @@
 package delivery
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/plugin"
 )
@@ -23,6 +25,10 @@ type States struct {
 
 	behind      []intent.Path // clusters that may have objects which no intent generates any more
 	knowsBehind bool
+
+	// Consecutive parts of one service, such as its clients, share the snapshots of that service.
+	builtIntent intent.Path
+	built       map[intent.Path]*snapshot.Snapshot // by cluster
 
 	// Deliveries counts the pairs of an intent and an out-of-sync cluster that were examined so far.
 	Deliveries int
@@ -80,7 +86,7 @@ func (s *States) Intent(ctx context.Context, p intent.Path) (out IntentState) {
 		s.Deliveries += out.Total
 		return out
 	}
-	contents, removal := v.newIntentContents(p, s.canRead), v.newRemoval(v.set, p, 0, s.stored.isBuilt)
+	contents, removal := v.newIntentContents(p, s.canRead, s.builderOf(cmp.Or(p.Inbound(), p))), v.newRemoval(v.set, p, 0, s.stored.isBuilt)
 	removal.storedProgress, removal.history.sets = s.stored, s.history.sets // neither depends on the intent
 	affected := plan.ClustersOf(v.set, p)
 	for _, cluster := range affected {
@@ -105,6 +111,20 @@ func (s *States) Intent(ctx context.Context, p intent.Path) (out IntentState) {
 		}
 	}
 	return out
+}
+
+// builderOf is like [snapshot.Cache.Builder], but reuses the snapshots if the previous call was for the same intent.
+func (s *States) builderOf(p intent.Path) func(cluster intent.Path) *snapshot.Snapshot {
+	if p != s.builtIntent {
+		s.builtIntent, s.built = p, map[intent.Path]*snapshot.Snapshot{}
+	}
+	build := s.view.Snapshots.Builder(s.view.set, p)
+	return func(cluster intent.Path) *snapshot.Snapshot {
+		if s.built[cluster] == nil {
+			s.built[cluster] = build(cluster)
+		}
+		return s.built[cluster]
+	}
 }
 
 func (s *States) isClusterInSync(cluster intent.Path) bool {
