@@ -95,14 +95,18 @@ func TestServiceSizeLimit(t *testing.T) {
 
 	s.transact(200, "", chainClusters("shop", 0, 1), placeChainApps("shop", "shop"))
 	for _, query := range []string{"", "?dryRun=true", inHalves} {
-		expectRefusal("clients (5120, counted once per namespace) x ports (32) x route matches (1) = 163840", query, withPorts(32), rule(1), chainClients(chainService, 80, 64))
+		expectRefusal("clients (5120, counted once per namespace) x ports (32) x routes (1, counted once per match or per KiB) = 163840", query, withPorts(32), rule(1), chainClients(chainService, 80, 64))
 	}
+
+	headers := repeat(200, func(i int) string { return fmt.Sprintf(`"x-%03d":%q`, i, strings.Repeat("v", 1013)) })
+	expectRefusal("clients (2560, counted once per namespace) x ports (1) x routes (200, counted once per match or per KiB) = 512000", "",
+		withPorts(1), putOperation(chainService+"/routing-rules/r", `"headers":{"request":{"set":{`+headers+`}}}`), chainClients(chainService, 40, 64))
 
 	// The limit also applies to a service that runs nowhere, and to factors that arrive one by one.
 	s.transact(200, "", placeChainApps("none", "none"), withPorts(10), rule(10), chainClients(chainService, 10, 50))
-	expectRefusal("clients (500, counted once per namespace) x ports (11) x route matches (10) = 55000", "", withPorts(11))
-	expectRefusal("clients (500, counted once per namespace) x ports (10) x route matches (11) = 55000", "", rule(11))
-	expectRefusal("clients (550, counted once per namespace) x ports (10) x route matches (10) = 55000", "", chainClients(chainService, 11, 50))
+	expectRefusal("clients (500, counted once per namespace) x ports (11) x routes (10, counted once per match or per KiB) = 55000", "", withPorts(11))
+	expectRefusal("clients (500, counted once per namespace) x ports (10) x routes (11, counted once per match or per KiB) = 55000", "", rule(11))
+	expectRefusal("clients (550, counted once per namespace) x ports (10) x routes (10, counted once per match or per KiB) = 55000", "", chainClients(chainService, 11, 50))
 }
 
 func TestValuesOfBodyAreLimited(t *testing.T) {

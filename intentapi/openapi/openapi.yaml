@@ -555,7 +555,7 @@ components:
       content:
         application/problem+json: { schema: { $ref: '#/components/schemas/Problem' } }
     TooManyRequests:
-      description: 'The caller or its project sends too many or too costly requests, or has too many watches. The detail names the limit.'
+      description: 'The caller or its project sends too many requests, or has too many watches. The detail names the limit.'
       headers:
         Meshwright-Revision: { $ref: '#/components/headers/Meshwright-Revision' }
         X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }

@@ -2,6 +2,7 @@ package state
 
 import (
 	"cmp"
+	"encoding/json"
 	"iter"
 	"slices"
 	"strings"
@@ -169,7 +170,11 @@ func (tx *txn) checkServiceSize(in *intent.Object) error {
 			clients += max(1, len(client.Spec.(*intent.ClientSpec).Namespaces))
 		}
 		for rule := range tx.next.RoutingRules(inbound.Path) {
-			routes += max(1, len(rule.Spec.(*intent.RoutingRuleSpec).Match))
+			text, err := json.Marshal(rule.Spec)
+			if err != nil {
+				return err
+			}
+			routes += max(1, len(rule.Spec.(*intent.RoutingRuleSpec).Match), len(text)/1024)
 		}
 	}
 
@@ -178,7 +183,7 @@ func (tx *txn) checkServiceSize(in *intent.Object) error {
 	if size <= maxServiceSize {
 		return nil
 	}
-	return intent.Errorf(intent.Invalid, "the service exceeds the service size limit of %d: clients (%d, counted once per namespace) x ports (%d) x route matches (%d) = %d: shorten one of these lists, or split the service",
+	return intent.Errorf(intent.Invalid, "the service exceeds the service size limit of %d: clients (%d, counted once per namespace) x ports (%d) x routes (%d, counted once per match or per KiB) = %d: shorten one of these lists, or split the service",
 		maxServiceSize, clients, len(ports), routes, size)
 }
 
