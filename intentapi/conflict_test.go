@@ -16,11 +16,6 @@ import (
 	"github.com/meshwright/meshwright/raftstore"
 )
 
-// leftOut returns the problem of an intent that has lost a conflict.
-func leftOut(part, field, other string) string {
-	return part + " is left out on this cluster, because " + field + " conflicts with " + other + ", which is older: change one of them, or place them on different clusters"
-}
-
 // A rival is one side of a conflict, in a project whose app runs on the clusters with the project's name as a label.
 type rival struct {
 	group   string      // more members of the group's spec
@@ -86,7 +81,7 @@ func TestClusterWriteLeavesOutNewerIntent(t *testing.T) {
 		"TCP port":        {serviceRival(serviceSpec("PROJECT", tcpPort, ""), ingress)},
 		"Kubernetes name": {serviceRival(serviceSpec("db", httpPort, `,"globalName":"PROJECT.mall.example"`), "DestinationRule ServiceEntry VirtualService")},
 		"issuer keys":     {serviceRival(jwt, "RequestAuthentication")},
-		"resource name":   {resourceRival("security", "AuthorizationPolicy", `{}`)},
+		"resource name":   {resourceRival("networking", "DestinationRule", `{"host":"PROJECT.example"}`)},
 		"routes":          {routed, resourceRival("networking", "VirtualService", `{"hosts":["db"],"http":[{"route":[{"destination":{"host":"db"}}]}]}`)},
 		"sidecars":        {{group: `,"sidecarScope":true`, loses: "Sidecar"}, resourceRival("networking", "Sidecar", `{"egress":[{"hosts":["./*"]}]}`)},
 		"protocols":       {outboundRival("TLS"), outboundRival("HTTP")},
@@ -99,10 +94,7 @@ func TestClusterWriteLeavesOutNewerIntent(t *testing.T) {
 }
 
 func checkConflict(t *testing.T, older, newer rival) {
-	var ticks atomic.Int64
-	s := start(t, func(c *intentapi.Config, _ *raftstore.Config) {
-		c.Now = func() time.Time { return time.Now().Add(time.Duration(ticks.Add(1)) * time.Millisecond) }
-	})
+	s := start(t, tickingClock)
 	const onlyNew, onlyOld, late = clustersPath + "/only-new", clustersPath + "/only-old", clustersPath + "/late"
 	s.transact(200, "", labelCluster(mall, "new"), labelCluster(onlyNew, "new"), labelCluster(onlyOld, "old"))
 	s.transact(200, "", older.operations("old"))
@@ -152,12 +144,14 @@ func TestClusterRecordContradictsIntent(t *testing.T) {
 		"on acme/mall: the ambient pods of group games/app/v1/main would lose their policies, because of the cluster's delivery or Istio version")
 }
 
+// inZone is like labelCluster, for a cluster that publishes names in the DNS zone example.
+func inZone(cluster string, labels ...string) string {
+	return strings.Replace(labelCluster(cluster, labels...), `"spec":{`, `"spec":{"dns":{"provider":"external-dns","zone":"example"},`, 1)
+}
+
 // TestNewClusterTakesDNSName registers a cluster on which an older intent publishes a name that another cluster has.
 func TestNewClusterTakesDNSName(t *testing.T) {
 	s := start(t, at("2026-01-02T03:04:05Z")) // the paths decide
-	inZone := func(cluster, label string) string {
-		return strings.Replace(labelCluster(cluster, label), `"spec":{`, `"spec":{"dns":{"provider":"external-dns","zone":"example"},`, 1)
-	}
 	site := serviceRival(serviceSpec("PROJECT", httpPort, `,"externalSupport":true,"externalName":"www.example"`), "")
 	s.transact(200, "", inZone(mall, "b"), site.operations("a"), site.operations("b"))
 	objects := s.watchObjects(mall)
@@ -209,4 +203,112 @@ func TestDeleteNamedCluster(t *testing.T) {
 
 	n.root.put(201, mall, "", mallGateway)
 	diff(t, "the objects", before, objects().of("games"))
+}
+
+// startWithRivals stores rivals in the projects a, b and so on, each older than the next.
+func startWithRivals(t *testing.T, rivals ...rival) *server {
+	s := start(t, at("2026-01-02T03:04:05Z")) // the paths decide
+	for i, r := range rivals {
+		s.transact(200, "", r.operations(string(rune('a'+i))))
+	}
+	return s
+}
+
+// specsOf returns the specs of a project's objects of one kind, as JSON.
+func specsOf(t *testing.T, objects fleetObjects, project, kind string) (specs []string) {
+	for _, o := range objects {
+		if o.Kind == kind && o.isOf(project) {
+			specs = append(specs, encode(t, o.Spec))
+		}
+	}
+	slices.Sort(specs)
+	return specs
+}
+
+// tickingClock makes each write newer than the one before.
+func tickingClock(c *intentapi.Config, _ *raftstore.Config) {
+	var ticks atomic.Int64
+	c.Now = func() time.Time { return time.Now().Add(time.Duration(ticks.Add(1)) * time.Millisecond) }
+}
+
+func TestTCPServiceCannotTakeDNSName(t *testing.T) {
+	const name = `,"externalName":"www.example"`
+	for _, victim := range []string{httpPort + `,"externalSupport":true`, tcpPort} {
+		s := startWithRivals(t, serviceRival(serviceSpec("a", httpPort, ""), ""), serviceRival(serviceSpec("b", victim, name), ""))
+		s.transact(200, "", inZone(edge1, "a"), inZone(mall, "b"))
+		s.put(409, intentOf("a", "inbound-intents/x"), "?confirm=true", serviceSpec("a", tcpPort, name))
+	}
+
+	// The TCP services of one project can share a name.
+	s := startWithRivals(t, serviceRival(serviceSpec("db", tcpPort, name), ""))
+	s.transact(200, "", inZone(edge1, "a"), inZone(mall, "a"))
+	s.put(201, intentOf("a", "inbound-intents/y"), "", serviceSpec("cache", strings.ReplaceAll(tcpPort, "5432", "6379"), name))
+}
+
+// TestLoserCannotBorrowAge adds an old inbound to a service that has lost its port.
+func TestLoserCannotBorrowAge(t *testing.T) {
+	s := start(t, tickingClock)
+	s.transact(200, "", rival{intents: [][2]string{{"inbound-intents/old", serviceSpec("old", httpPort, "")}}}.operations("loser"))
+	for _, project := range []string{"winner", "loser"} {
+		s.transact(200, "", serviceRival(serviceSpec(project, tcpPort, ""), "").operations(project))
+	}
+	s.transact(200, "", labelCluster(mall, "winner", "loser"))
+	objects := s.watchObjects(mall)
+	before := objects()
+	s.put(200, intentOf("loser", "inbound-intents/old"), "?confirm=true", serviceSpec("loser", httpPort, ""))
+	diff(t, "the winner's objects", before.of("winner"), objects().of("winner"))
+	diff(t, "the loser's Gateways", []string(nil), specsOf(t, objects(), "loser", "Gateway"))
+}
+
+func TestPoliciesWithOneNameBothApply(t *testing.T) {
+	policy := resourceRival("security", "AuthorizationPolicy", `{"selector":{"matchLabels":{"app":"PROJECT"}}}`)
+	s := startWithRivals(t, policy, policy)
+	s.transact(200, "", labelCluster(mall, "b"))
+	objects := s.watchObjects(mall)
+	s.transact(200, "", labelCluster(mall, "a", "b"))
+	for _, project := range []string{"a", "b"} {
+		diff(t, project, []string{`{"selector":{"matchLabels":{"app":"` + project + `"}}}`}, specsOf(t, objects(), project, "AuthorizationPolicy"))
+	}
+}
+
+// TestLoserTrustsNoForeignKeys checks that a token with the winner's signature opens nothing of the loser.
+func TestLoserTrustsNoForeignKeys(t *testing.T) {
+	side := serviceRival(`"app":"web","appLabel":"app=web","serviceName":"PROJECT",`+httpPort+`,"jwt":[{"issuer":"i","jwksUri":"https://PROJECT.example/keys"}]`, "")
+	side.intents = append(side.intents, [2]string{"inbound-intents/x/clients/web/access-points/admin", `"action":"ALLOW","url":["/*"],"access":["GET"],"users":[{"issuer":"i","subjects":["admin"]}]`})
+	s := startWithRivals(t, side, side)
+	s.transact(200, "", labelCluster(mall, "a", "b"))
+	objects := s.watchObjects(mall)()
+	diff(t, "the loser's policies", []string{`{"selector":{"matchLabels":{"app":"web"}}}`}, specsOf(t, objects, "b", "AuthorizationPolicy"))
+	diff(t, "the winner admits its user", true, strings.Contains(fmt.Sprint(specsOf(t, objects, "a", "AuthorizationPolicy")), "i/admin"))
+}
+
+func TestCallersAvoidLeftOutService(t *testing.T) {
+	s := start(t, tickingClock)
+	s.transact(200, "", chainClusters("dc", 9000, 1), chainClusters("shop", 0, 1), placeChainApps("dc", "shop"))
+	older := serviceRival(serviceSpec(path.Base(chainService), httpPort, `,"globalName":"older.example"`), "").operations("older")
+	s.transact(200, "", strings.ReplaceAll(older, "common", s.store.Set().Namespace(retailGroup)))
+	s.transact(200, "", chainInbound(chainService, ""), chainClients(chainService, 1, 0))
+	shop := s.watchObjects(clustersPath + "/shop-0")
+	entries := func() []string { return specsOf(t, shop(), "shop", "ServiceEntry") }
+	withOne := entries()
+	s.transact(200, "", chainClusters("dc", 9001, 1))
+	if slices.Equal(withOne, entries()) {
+		t.Fatal("the shop does not call the second data center")
+	}
+	s.transact(200, "?confirm=true", strings.Replace(chainClusters("dc", 9001, 1), `"tier"`, `"older":"x","tier"`, 1))
+	diff(t, "the shop's entries", withOne, entries())
+}
+
+// TestOldestSidecarScopeStays brings together a raw Sidecar, and an older and a newer group with sidecarScope.
+func TestOldestSidecarScopeStays(t *testing.T) {
+	s, scoped := start(t, tickingClock), rival{group: `,"sidecarScope":true`}
+	s.transact(200, "", scoped.operations("z"))
+	s.transact(200, "", resourceRival("networking", "Sidecar", `{"egress":[{"hosts":["./*"]}]}`).operations("raw"))
+	s.transact(200, "", scoped.operations("a"))
+	s.transact(200, "", labelCluster(mall, "z", "a"))
+	objects := s.watchObjects(mall)
+	before := specsOf(t, objects(), "a", "Sidecar")
+	s.transact(200, "?confirm=true", labelCluster(mall, "z", "raw", "a"))
+	diff(t, "the Sidecar", before, specsOf(t, objects(), "z", "Sidecar"))
+	diff(t, "the number of Sidecars", 1, s.countKinds("mall")["Sidecar"])
 }

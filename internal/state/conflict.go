@@ -23,8 +23,9 @@ const (
 	ServicePart      Part = "the service, except its policies,"
 	ExposurePart     Part = "the external exposure"
 	RoutingPart      Part = "the routing"
-	JWTPart          Part = "the JWT validation"
+	JWTPart          Part = "the access with JWTs"
 	SidecarScopePart Part = "the sidecar scope"
+	PolicyNamePart   Part = "the name" // of an Istio resource that protects pods, which is delivered under another name
 )
 
 // A Conflict says that a part of an intent contradicts another intent on some clusters.
@@ -69,6 +70,16 @@ func (s *Set) IsLeftOut(o *intent.Object, part Part, cluster intent.Path) bool {
 	return slices.ContainsFunc(s.LostConflicts(o, cluster), func(c Conflict) bool {
 		return c.Part == part || c.Part == ServicePart && part == ExposurePart
 	})
+}
+
+// ClustersWithoutService returns the clusters on which the [ServicePart] of an inbound is left out, in path order.
+func (s *Set) ClustersWithoutService(inbound *intent.Object) (clusters []intent.Path) {
+	for _, c := range s.Conflicts(inbound) {
+		if c.IsLost && c.Part == ServicePart {
+			clusters = UniteClusters(clusters, c.Clusters)
+		}
+	}
+	return clusters
 }
 
 // checkConflicts returns an error with the violations in v, and those of the conflicts that a
@@ -160,23 +171,21 @@ func (f *conflictFinder) compareOn(ours, theirs []intent.Path, part Part, other 
 	c := Conflict{Part: part, Clusters: CommonClusters(ours, theirs), IsLost: true, violations: v.All()}
 	if other != nil {
 		c.Other = other.Path
-		c.IsLost = compareAge(f.set.oldestClaim(f.own, other), f.set.oldestClaim(other, f.own)) > 0
+		c.IsLost = compareAge(f.set.oldestClaim(f.own, other, part), f.set.oldestClaim(other, f.own, part)) > 0
 	}
 	f.found = append(f.found, c)
 }
 
 // oldestClaim returns the object whose age counts for an intent in a conflict with another. The
-// inbounds of a service win or lose together, and a VirtualService competes with their routing rules.
-func (s *Set) oldestClaim(o, other *intent.Object) *intent.Object {
+// inbounds of a service keep or lose its name and its routing together.
+func (s *Set) oldestClaim(o, other *intent.Object, part Part) *intent.Object {
 	switch {
-	case o.Kind() != intent.KindInbound:
-		return o
-	case other.Kind() == intent.KindIstioResource:
+	case part == ServicePart:
+		return slices.MinFunc(s.InboundsOfService(o), compareAge)
+	case o.Kind() == intent.KindInbound && other.Kind() == intent.KindIstioResource:
 		return slices.MinFunc(slices.Collect(s.rulesOfService(o)), compareAge)
-	case intent.IsSameService(o, other):
-		return o
 	}
-	return slices.MinFunc(s.InboundsOfService(o), compareAge)
+	return o
 }
 
 // compareAge orders objects by their creation time, and then by path.

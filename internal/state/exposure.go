@@ -97,8 +97,29 @@ func (f *conflictFinder) findExposureConflicts() {
 			f.findSameExternalName(&e)
 		}
 	}
+	f.findSameDNSName()
 	f.findNestedWildcards()
 	f.findTenantWildcards()
+}
+
+// findSameDNSName finds the inbounds that publish the same external name, and may not share it. Within one
+// project, services can share a name by its paths, or if each has only plain TCP ports.
+func (f *conflictFinder) findSameDNSName() {
+	host, spec := f.set.ExternalHost(f.own), f.own.Spec.(*intent.InboundSpec)
+	canDivide := dividesHostWith(f.own)
+	for other := range f.set.InboundsWithExternalHost(host) {
+		theirs := other.Spec.(*intent.InboundSpec)
+		sharesByPath := canDivide(other) && spec.PathPrefix() != theirs.PathPrefix()
+		sharesByPort := f.own.Path.Project() == other.Path.Project() && exposesOnlyPlainTCP(spec) && exposesOnlyPlainTCP(theirs)
+		if !intent.IsSameService(f.own, other) && !sharesByPath && !sharesByPort {
+			f.findSameZone(host, other)
+		}
+	}
+}
+
+func exposesOnlyPlainTCP(spec *intent.InboundSpec) bool {
+	exposures, _ := spec.Exposures()
+	return !slices.ContainsFunc(exposures, func(e intent.Exposure) bool { return e.IngressPort != intent.IngressServicePort })
 }
 
 // findTenantWildcards finds a wildcard of a project with tenants that covers a name of another project.
@@ -164,9 +185,6 @@ func (f *conflictFinder) findSameExternalName(e *intent.Exposure) {
 		theirs, isSameService := other.Spec.(*intent.InboundSpec), intent.IsSameService(f.own, other)
 		isDivisible := canDivide(other)
 		isDivided := isDivisible && spec.PathPrefix() != theirs.PathPrefix()
-		if !isSameService && !isDivided {
-			f.findSameZone(host, other)
-		}
 		f.compare(ExposurePart, other, func(v *field.Violations, cluster string) {
 			claimed := func(port intent.IngressPort, remedy string) {
 				v.In("externalName").Add("%q at the %s port of the ingress gateways of cluster %s is claimed by %s: %s", host, port, cluster, other.Path, remedy)

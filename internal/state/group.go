@@ -87,13 +87,13 @@ func (s *Set) SidecarScopeGroups(namespace string) iter.Seq[*intent.Object] {
 func (s *Set) HasSidecarScope(namespace string) bool { return s.has(bySidecarScope, namespace) }
 
 // SidecarScopeGroup returns the group for which the Sidecar of a namespace on a
-// cluster is generated: the first group there with sidecarScope, or nil.
+// cluster is generated: the first group there whose sidecarScope is not left out, or nil.
 func (s *Set) SidecarScopeGroup(namespace string, cluster intent.Path) *intent.Object {
 	if !s.HasSidecarScope(namespace) {
 		return nil
 	}
 	for _, g := range s.GroupsInNamespace(namespace, cluster) {
-		if g.Spec.(*intent.GroupSpec).SidecarScope {
+		if g.Spec.(*intent.GroupSpec).SidecarScope && !s.IsLeftOut(g, SidecarScopePart, cluster) {
 			return g
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"iter"
 	"net/netip"
+	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
@@ -48,8 +49,12 @@ func (tx *txn) checkResource(o *intent.Object) error {
 // findResourceConflicts finds the Istio resources with the same name, and the outbounds for the hosts of a ServiceEntry.
 func (f *conflictFinder) findResourceConflicts() {
 	resource := &f.own.Spec.(*intent.IstioResourceSpec).Resource
+	part := WholeIntent
+	if slices.Contains([]string{"AuthorizationPolicy", "PeerAuthentication", "NetworkPolicy"}, resource.Kind) {
+		part = PolicyNamePart
+	}
 	for other := range f.set.objectsAt(f.set.lookup(byIstioResource, f.set.istioResourceKey(f.own))) {
-		f.compare(WholeIntent, other, func(v *field.Violations, cluster string) {
+		f.compare(part, other, func(v *field.Violations, cluster string) {
 			v.In("resource").In("metadata").In("name").Add("%s %s/%s on cluster %s is given by %s",
 				resource.Kind, f.set.ResourceNamespace(f.own), resource.Metadata.Name, cluster, other.Path)
 		})

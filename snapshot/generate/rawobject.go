@@ -1,6 +1,7 @@
 package generate
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -62,7 +63,7 @@ func Decode(o plan.RawObject) (*resource.Config, *field.Violation) {
 		return nil, violation
 	}
 	return &resource.Config{
-		Type: t, Namespace: o.Namespace, Name: raw.Metadata.Name,
+		Type: t, Namespace: o.Namespace, Name: cmp.Or(o.GeneratedName, raw.Metadata.Name),
 		Labels:      raw.Metadata.Labels,
 		Annotations: annotationsFor(o.Origins, raw.Metadata.Annotations),
 		CreatedAt:   o.CreatedAt,

@@ -97,6 +97,9 @@ func planAccess(p *service, x *Ingress, out *report) Access {
 	default:
 		a.Policies = append(clientPolicies(p, out), ingressPolicies(p, x, out)...)
 	}
+	if len(p.spec.JWT) > 0 && p.isLeftOut(state.JWTPart) {
+		dropTokenAccess(a.Policies)
+	}
 	return a
 }
 

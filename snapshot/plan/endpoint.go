@@ -54,9 +54,12 @@ func isHostName(address string) bool {
 
 // findEndpoints finds the clusters to which calls from this cluster can go.
 func findEndpoints(p *service, out *report) {
+	leftOut := p.set.ClustersWithoutService(p.inbound)
 	for _, path := range p.servers {
 		if path == p.cluster.Path {
 			p.Endpoints = append([]Endpoint{p.localEndpoint()}, p.Endpoints...)
+		} else if _, isLeftOut := slices.BinarySearch(leftOut, path); isLeftOut {
+			out.clusterProblem(p.inbound.Path, "instances on cluster %s receive no calls, because another service has the same name there: resolve that conflict", path.ClusterName())
 		} else if !p.spec.HasSidecar() {
 			out.clusterProblem(p.inbound.Path, "instances on cluster %s can't be reached from here: calls between clusters use mutual TLS, and with management.sidecarProxy no nothing terminates it there", path.ClusterName())
 		} else if !p.set.DataPlane(p.inbound.Path.Group(), p.spec.App, p.set.Get(path)).HasSidecars() {

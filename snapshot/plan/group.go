@@ -23,7 +23,7 @@ func planGroup(set *state.Set, group, cluster *intent.Object, out *report) *Grou
 	g := &Group{Namespace: group.Spec.(*intent.GroupSpec).Namespace}
 	g.OwnsNamespace = set.NamespaceOwner(g.Namespace, cluster.Path) == group.Path
 	first := set.SidecarScopeGroup(g.Namespace, cluster.Path)
-	if first != nil && first.Path == group.Path && !set.IsLeftOut(group, state.SidecarScopePart, cluster.Path) {
+	if first != nil && first.Path == group.Path {
 		g.SidecarScope = planSidecarScope(set, group, cluster, out)
 	}
 	if set.MayUseAmbient() {

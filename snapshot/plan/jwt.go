@@ -2,6 +2,7 @@ package plan
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
@@ -29,4 +30,23 @@ func planJWT(p *service, out *report) []intent.JWTRule {
 		}
 	}
 	return rules
+}
+
+// dropTokenAccess removes the calls that depend on a token from ALLOW policies. It is for an inbound whose pods
+// verify tokens with the keys of another inbound, which it does not trust.
+func dropTokenAccess(policies []Policy) {
+	needsToken := func(s Scope) bool {
+		return len(s.Users) > 0 || slices.ContainsFunc(s.Conditions, func(c intent.Condition) bool { return strings.HasPrefix(c.Key, "request.auth.") })
+	}
+	for i, policy := range policies {
+		if policy.Action != intent.Allow {
+			continue
+		}
+		policies[i].Rules = nil
+		for _, rule := range policy.Rules {
+			if rule.Scopes = slices.DeleteFunc(slices.Clone(rule.Scopes), needsToken); len(rule.Scopes) > 0 {
+				policies[i].Rules = append(policies[i].Rules, rule)
+			}
+		}
+	}
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/internal/naming"
 )
 
 // A Unit is the plan of one unit on one cluster. Only the fields for the unit's kind are set.
@@ -49,7 +50,11 @@ func Build(set *state.Set, unit, cluster *intent.Object) *Unit {
 	case *intent.OutboundSpec:
 		u.External = planExternalService(set, unit, cluster, out)
 	case *intent.IstioResourceSpec:
-		u.RawObjects = []RawObject{IstioResource(set, unit)}
+		raw := IstioResource(set, unit)
+		if set.IsLeftOut(unit, state.PolicyNamePart, cluster.Path) {
+			raw.GeneratedName = naming.Object(unit.Path, naming.Main)
+		}
+		u.RawObjects = []RawObject{raw}
 	case *intent.GeneratorResultSpec:
 		u.RawObjects = GeneratedObjects(unit)
 		for i := range u.RawObjects {

@@ -36,6 +36,9 @@ func NewProblem(about intent.Path, format string, args ...any) Problem {
 
 // ConflictProblem describes a conflict because of which a part of an intent is left out on a cluster.
 func ConflictProblem(unit intent.Path, c *state.Conflict) Problem {
+	if c.Part == state.PolicyNamePart {
+		return NewProblem(unit, "the policy has a generated name on this cluster, because %s conflicts with %s, which is older: rename one of them", c.Field(), c.Other)
+	}
 	if c.Other == "" {
 		return NewProblem(unit, "%s is left out on this cluster, because %s conflicts with a port of the ingress gateway: change one of them", c.Part, c.Field())
 	}

@@ -16,6 +16,8 @@ type RawObject struct {
 	Author    intent.Path // the Istio resource or the generator
 	Origins   []intent.Path
 	Owner     intent.Path // an intent or a preceding generator that has the same object, which is then left out
+
+	GeneratedName string // replaces the name of a policy if an older intent has that name
 }
 
 // IstioResource returns the object of an Istio resource.

@@ -161,7 +161,7 @@ func (c *inspection) undeliveredParts(unit intent.Path, touched []intent.Path, c
 	}
 	out := map[loss][]intent.Path{}
 	for _, conflict := range c.next.Conflicts(is) {
-		if !conflict.IsLost {
+		if !conflict.IsLost || conflict.Part == state.PolicyNamePart {
 			continue
 		}
 		had := plan.UnitClusters(c.old, was)
@@ -218,7 +218,7 @@ func (c *inspection) callsCutByAmbient(unit intent.Path) map[intent.Path][]inten
 
 // emptiedClusters returns the clusters that lose all their units, by one of the affected units that each
 // had. Groups don't count, because a namespace alone configures nothing. Nor do retentions, which end unasked.
-// Nor do the units that the writer can't see: one tenant must not decide which writes another has to confirm.
+// Nor do the units that the writer can't see, because the answer would reveal them.
 func (c *inspection) emptiedClusters(units []intent.Path, canSee func(intent.Path, ...intent.Path) bool) map[intent.Path][]intent.Path {
 	out, isJudged := map[intent.Path][]intent.Path{}, map[intent.Path]bool{}
 	var remaining *intent.Object // a unit of the previous cluster, which most others have as well
