@@ -192,6 +192,9 @@ func chainGroupWithAccount(b *testing.B, chain fleettest.Chain) string {
 // TestChainWithFleetScope lets each shop fail over to all others, so that the objects together grow with the
 // square of the fleet. The answers must not, with or without the gateways that such calls need.
 func TestChainWithFleetScope(t *testing.T) {
+	if testing.Short() {
+		t.Skip("make test-long runs this test")
+	}
 	const small, large = 80, 160
 	inbound := fleettest.ChainInbound("local-0")
 	spec := fleettest.ChainInboundSpec("local-0")

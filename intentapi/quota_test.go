@@ -57,6 +57,9 @@ func bankService(name, members string) string {
 
 // TestFullHistory checks that the answers which need dropped entries say so.
 func TestFullHistory(t *testing.T) {
+	if testing.Short() {
+		t.Skip("make test-long runs this test")
+	}
 	c, _ := startWithQuota(t, "")
 	certificate, key, _ := keyPair(t)
 	c.root.must(201, "PUT", bankTG+"/inbound-intents/basket", strings.Replace(exposed(certificate, key), `"app":"basket"`, `"app":"ledger"`, 1))

@@ -87,6 +87,9 @@ func replicaConfig(t *testing.T, w *memorynetwork.Network, host string, hosts ..
 // lose their disks, and start long before those that still have the store. They must wait,
 // and then take that store for theirs, even if it has lost its majority.
 func TestNoSecondStore(t *testing.T) {
+	if testing.Short() {
+		t.Skip("make test-long runs this test")
+	}
 	hosts := []string{"a", "b", "c"}
 	for _, lost := range []string{"a", "b", "ab", "ac", "bc"} {
 		t.Run("without the disks of "+lost, func(t *testing.T) {

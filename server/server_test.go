@@ -95,6 +95,9 @@ func TestStreamsShareTheirBytes(t *testing.T) {
 // TestSlowReaderGetsTheLatest checks that a client that reads slowly skips old
 // versions.
 func TestSlowReaderGetsTheLatest(t *testing.T) {
+	if testing.Short() {
+		t.Skip("make test-long runs this test")
+	}
 	m := newStore(t)
 	padding := strings.Repeat("x", 200_000)
 	big := func(i int) { m.apply(t, route(t, "r", fmt.Sprint("v", i, padding), "a")) }

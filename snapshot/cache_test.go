@@ -366,6 +366,9 @@ func TestSharedObjectsBelongToEachIntent(t *testing.T) {
 // TestDeletionLeavesNothing deletes random fleets, and checks that nothing is left in the
 // store and in the Cache.
 func TestDeletionLeavesNothing(t *testing.T) {
+	if testing.Short() {
+		t.Skip("make test-long runs this test")
+	}
 	for _, seed := range fleettest.FleetSeeds() {
 		t.Run(fmt.Sprint("fleet-seed=", seed), func(t *testing.T) {
 			roll := fleettest.SeededDice(seed)

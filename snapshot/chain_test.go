@@ -25,6 +25,9 @@ type chainCost struct {
 
 // TestChainCostsDoNotGrow makes the same changes in a small and in a large chain.
 func TestChainCostsDoNotGrow(t *testing.T) {
+	if testing.Short() {
+		t.Skip("make test-long runs this test")
+	}
 	for _, shape := range []fleettest.Chain{{}, {HasGateways: true}, {HasTrustDomains: true}} {
 		small, large := shape, shape
 		small.Shops, large.Shops = 20, 200

@@ -114,6 +114,9 @@ func (f *fleet) storeReport(h *hub) func() bool {
 // TestReconnectCost checks that a reconnect, with the report that follows it, costs next to nothing for the
 // types without news. Each one is also a restart of the agent, and the store has had many recoveries.
 func TestReconnectCost(t *testing.T) {
+	if testing.Short() {
+		t.Skip("make test-long runs this test")
+	}
 	t.Parallel()
 	routes := func(count int) (ops []intent.Op) {
 		for i := range count {
