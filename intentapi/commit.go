@@ -118,7 +118,7 @@ func (r *request) commitOnce(command state.Command) (commitResult, error) {
 func (r *request) applyLocally(command state.Command) (*state.Set, state.Result, error) {
 	next, result, err := r.Set.Apply(command)
 	if err == nil {
-		return next, result, err
+		return next, result, nil
 	}
 	if err := r.Barrier(); err != nil {
 		return nil, result, err

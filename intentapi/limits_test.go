@@ -176,8 +176,12 @@ func TestCanceledRequestsEnd(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	for _, request := range [][2]string{
-		{"DELETE", accessPath}, {"DELETE", accessPath + "?dryRun=true"}, {"GET", inboundPath + "/status"},
-		{"GET", "/v2/traffic"}, {"GET", edge1 + "/outage"}, {"GET", "/v2/diff?from=" + (before - 1).String()},
+		{"DELETE", accessPath},
+		{"DELETE", accessPath + "?dryRun=true"},
+		{"GET", inboundPath + "/status"},
+		{"GET", "/v2/traffic"},
+		{"GET", edge1 + "/outage"},
+		{"GET", "/v2/diff?from=" + (before - 1).String()},
 	} {
 		w := httptest.NewRecorder()
 		s.handler.ServeHTTP(w, httptest.NewRequestWithContext(ctx, request[0], request[1], nil))

@@ -67,7 +67,7 @@ func CheckObjects(ctx context.Context, next *state.Set, ops []intent.Op) error {
 				return err
 			}
 		}
-		return nil
+		return nil //nolint:nilerr // The error of ctx is returned below.
 	})
 	return cmp.Or(err, ctx.Err())
 }

@@ -238,7 +238,7 @@ func (r *CallerRoutes) Ingresses() []IngressPort {
 func (r *CallerRoutes) NetworkPorts(path intent.Path) []intent.ServicePort {
 	p, c := r.plan, r.plan.client(path)
 	switch {
-	case !hasNetworkPolicy(p.set, p.inbound), c == nil && p.spec.Authorization == intent.AuthorizeOpen:
+	case !hasNetworkPolicy(p.inbound), c == nil && p.spec.Authorization == intent.AuthorizeOpen:
 		return p.Ports
 	case c == nil || !p.IsLocal && len(c.Spec.CIDRs) == 0: // only addresses identify calls from other clusters
 		return nil

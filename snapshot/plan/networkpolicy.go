@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
 
@@ -48,7 +47,7 @@ func planNetworkPolicy(p *service, out *report) *NetworkPolicy {
 	if !p.spec.HasSidecar() && p.spec.IsAudited() {
 		out.problem(p.inbound.Path, "calls are neither refused nor audited, because a NetworkPolicy has no dry run: give the pods a sidecar, or set authorization to clients or open")
 	}
-	if !hasNetworkPolicy(p.set, p.inbound) {
+	if !hasNetworkPolicy(p.inbound) {
 		return nil
 	}
 	if p.spec.IsInMesh() {
@@ -67,7 +66,7 @@ func planNetworkPolicy(p *service, out *report) *NetworkPolicy {
 	}
 	limited := slices.DeleteFunc(slices.Clone(callers), func(c networkClient) bool { return len(c.denied) == 0 })
 	for _, c := range callers {
-		rules = append(rules, networkRules(p, c, limited)...)
+		rules = append(rules, networkRules(c, limited)...)
 	}
 	if g := p.clusterSpec.Gateway(intent.Ingress); g != nil && p.spec.ExternalSupport {
 		// Clients outside the mesh call through it, and it authenticates them.
@@ -88,7 +87,7 @@ func unprotectedPorts(p *service) (others []intent.Path, ports []intent.ServiceP
 	guarded := slices.Clone(p.Ports)
 	var theirs []intent.ServicePort
 	for _, other := range p.overlapping {
-		if hasNetworkPolicy(p.set, other) {
+		if hasNetworkPolicy(other) {
 			guarded = append(guarded, other.Spec.(*intent.InboundSpec).AllPorts()...)
 		} else {
 			theirs = append(theirs, other.Spec.(*intent.InboundSpec).AllPorts()...)
@@ -100,7 +99,7 @@ func unprotectedPorts(p *service) (others []intent.Path, ports []intent.ServiceP
 
 // hasNetworkPolicy reports whether an inbound has a NetworkPolicy on the clusters where it
 // runs.
-func hasNetworkPolicy(set *state.Set, inbound *intent.Object) bool {
+func hasNetworkPolicy(inbound *intent.Object) bool {
 	spec := inbound.Spec.(*intent.InboundSpec)
 	return !spec.HasSidecar() && !spec.IsAudited() && (!spec.IsInMesh() || intent.RestrictsCallers(inbound))
 }
@@ -203,7 +202,7 @@ func namedPorts(p *service, ap AccessPoint, out *report) []intent.ServicePort {
 // networkRules returns the rules for a caller: each of its peers may connect to its
 // ports, except those that are denied to a limited caller with an overlapping peer. Rules
 // can only allow, so a denied port must be missing from all of them.
-func networkRules(p *service, caller networkClient, limited []networkClient) []NetworkRule {
+func networkRules(caller networkClient, limited []networkClient) []NetworkRule {
 	var rules []NetworkRule
 	for _, peer := range caller.peers {
 		var denied []intent.ServicePort

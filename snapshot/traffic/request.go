@@ -34,7 +34,6 @@ type request struct {
 	method, path string
 	query        string // it is known if the path is
 	serverName   string // of the TLS connection
-
 }
 
 func newRequest(method, target string) request {
