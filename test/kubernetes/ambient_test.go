@@ -212,7 +212,7 @@ func TestAmbientBundles(t *testing.T) {
 		for _, cluster := range golden.clusters {
 			node.Run(t, "", "install", "edge/"+path.Base(cluster), "--once", "--channel=all", "--accept-new-source", "--kubeconfig", s.Kubeconfig, "--namespace=default")
 		}
-		if services := readYAML(t, node, istiodCluster+"/bundle?kinds=Service"); !strings.HasPrefix(services, "#") { // kubectl refuses an empty bundle
+		if services := readYAML(t, node, istiodCluster+"/bundle?kinds=Service"); strings.Contains(services, "istio.io/use-waypoint") { // it labels an app's Service
 			prune := s.Command(t, "kubectl", "apply", "--server-side", "--prune", "--applyset=mesh", "-n", "shop", "-f", "-")
 			prune.Stdin = strings.NewReader(services)
 			if out, err := prune.CombinedOutput(); err == nil || !strings.Contains(string(out), "part-of") {
