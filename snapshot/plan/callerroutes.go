@@ -247,6 +247,24 @@ func (r *CallerRoutes) NetworkPorts(path intent.Path) []intent.ServicePort {
 	return slices.DeleteFunc(slices.Clone(n.allowed), func(port intent.ServicePort) bool { return slices.Contains(n.denied, port) })
 }
 
+// NetworkClientsSelecting returns the clients whose rules in the NetworkPolicy select a caller's pods.
+// A rule selects pods by namespace and label, so it also applies to other apps with that label.
+func (r *CallerRoutes) NetworkClientsSelecting(caller Caller) (clients []intent.Path) {
+	if !r.plan.IsLocal {
+		return nil
+	}
+	labels := caller.Labels
+	if own := r.plan.client(caller.Client); own != nil {
+		labels = Labels(own.Spec.AppLabel)
+	}
+	for _, c := range r.plan.clients {
+		if c.runsHere && slices.Contains(c.Namespaces, caller.Namespace) && maps.Equal(labels, Labels(c.Spec.AppLabel)) {
+			clients = append(clients, c.Path)
+		}
+	}
+	return clients
+}
+
 // readRoutes returns the routes of a table, which may be nil, that apply to a caller's calls to a port.
 // Calls that match none go to the host that was called, which leads to some servers.
 func readRoutes(p *service, t *RouteTable, caller Caller, host string, servers []Endpoint, port intent.ServicePort) (out []CallRoute) {

@@ -323,10 +323,11 @@ func (a *arrival) passNetworkPolicy() response.Outcome {
 	case a.client != nil && isOpenTo(a.client.Path):
 		return allowed(response.CauseClient, a.client.Path, "the NetworkPolicy admits %s", a.name(a.client.Path))
 	}
+	selecting := r.NetworkClientsSelecting(plan.Caller{Namespace: a.app.namespace, Labels: a.app.labels()})
 	for client := range set.List(intent.KindClient, by) {
 		switch spec := client.Spec.(*intent.ClientSpec); {
 		case !isOpenTo(client.Path):
-		case spec.AppLabel == a.app.appLabel && slices.Contains(set.ClientNamespaces(client), a.app.namespace):
+		case slices.Contains(selecting, client.Path):
 			return allowed(response.CauseSharedIdentity, client.Path, "the NetworkPolicy admits %s, whose label %s has", a.name(client.Path), &a.app)
 		case len(spec.CIDRs) > 0:
 			return unknown(response.CauseCondition, client.Path, "", "the NetworkPolicy admits the addresses of %s", a.name(client.Path))

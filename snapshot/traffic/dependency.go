@@ -138,7 +138,7 @@ func (c *serviceCalls) addEntrances(out entrances, from caller, cluster intent.P
 					add(entrance{gatewayPort: gatewayPorts[server]})
 					add(entrance{}) // a gateway has it along with any subset
 					add(entrance{subset: share.Subset})
-					if len(c.verdictAt(r, c.judgeOf(cluster, server), port, id, from.Client).Allow) > 0 {
+					if len(c.verdictAt(r, c.judgeOf(cluster, server), port, id, from.Caller).Allow) > 0 {
 						add(entrance{caller: id})
 					}
 				}

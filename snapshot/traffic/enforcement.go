@@ -21,7 +21,7 @@ func (c *serviceCalls) admitsIdentity(id identity, cluster intent.Path, port int
 		return false
 	}
 	admits := func(server intent.Path) bool {
-		v := c.verdictAt(c.from(server), server, port, id, "")
+		v := c.verdictAt(c.from(server), server, port, id, plan.Caller{})
 		return allowsAny(&v.Access)
 	}
 	return contains(c.servers, cluster) && admits(cluster) || slices.ContainsFunc(c.exposedServers(), admits)

@@ -47,7 +47,8 @@ func exampleFleets(t *testing.T) map[string]*state.Set {
 			sets[file] = fleettest.ReadFleet(t, file)
 		}
 	}
-	for _, seed := range fleettest.FleetSeeds() {
+	const sharedLabelSeed = 12133987222198780730 // two clients of a service without a sidecar have the same label
+	for _, seed := range append(fleettest.FleetSeeds(), sharedLabelSeed) {
 		size := fleettest.FleetSize{Clusters: 4, Groups: 3, PerGroup: 3, Namespaces: 2}
 		sets[fmt.Sprint("-fleet-seed ", seed)] = fleettest.RandomFleet(t, fleettest.SeededDice(seed), size, fleettest.NewTally()).Store.Set()
 	}

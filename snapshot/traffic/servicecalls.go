@@ -100,7 +100,7 @@ func (c *serviceCalls) addCaller(node string, from caller, cluster intent.Path, 
 func (c *serviceCalls) wayOf(from caller, cluster intent.Path, port intent.ServicePort) response.Way {
 	r := c.from(cluster)
 	routes := r.OfCaller(from.Caller, port)
-	way := c.newWay(r, routes, port, cluster, from.identityOn(c.set, cluster), from.Client)
+	way := c.newWay(r, routes, port, cluster, from.identityOn(c.set, cluster), from.Caller)
 	if from.Client != "" && len(c.reach.ServersFor(cluster)) == 0 && c.admitsIdentity(from.identityOn(c.set, cluster), cluster, port) {
 		way.Problems = append(slices.Clip(way.Problems), notEnforced) // it is out of scope
 	}
@@ -117,7 +117,7 @@ func (c *serviceCalls) wayByName(from caller, cluster intent.Path, port intent.S
 	if len(routes) == 0 {
 		return host, way, false
 	}
-	way = c.newWay(r, routes, port, cluster, from.identityOn(c.set, cluster), from.Client)
+	way = c.newWay(r, routes, port, cluster, from.identityOn(c.set, cluster), from.Caller)
 	app := pods{cluster: cluster, namespace: from.Namespace, labels: from.Labels}
 	for i, route := range way.Routes {
 		way.Routes[i].ByName = true
@@ -192,7 +192,7 @@ func (c *serviceCalls) wayFromAddresses(client *intent.Object, port intent.Servi
 // plaintextWay returns the way of calls without a proxy to the pods on a cluster.
 func (c *serviceCalls) plaintextWay(cluster intent.Path, port intent.ServicePort, client intent.Path) response.Way {
 	direct := plan.CallRoute{Shares: []plan.CallShare{{Weight: 100, Clusters: [][]intent.Path{{cluster}}, TLSMode: intent.TLSNone}}}
-	return c.newWay(c.from(cluster), []plan.CallRoute{direct}, port, cluster, identity{}, client)
+	return c.newWay(c.from(cluster), []plan.CallRoute{direct}, port, cluster, identity{}, plan.Caller{Client: client})
 }
 
 // addOthers adds the calls of workloads that are not declared as clients. They call the Kubernetes name
@@ -210,7 +210,7 @@ func (c *serviceCalls) addOthers(ports []intent.ServicePort) {
 		r := c.from(cluster)
 		for _, port := range ports {
 			routes := r.OfOthers(port)
-			way := c.newWay(r, routes, port, cluster, caller{}.identityOn(c.set, cluster), "")
+			way := c.newWay(r, routes, port, cluster, caller{}.identityOn(c.set, cluster), plan.Caller{})
 			if mayBePossible(&way) {
 				c.addRawRoutes(&way, r, pods{cluster: cluster}, r.OwnHost, routes)
 			}
@@ -294,7 +294,7 @@ func (c *serviceCalls) addIngress() {
 		for _, in := range r.Ingresses() {
 			id := identity{trustDomain: clusterSpec(c.set, cluster).TrustDomain, namespace: in.Gateway.Namespace}
 			routes := r.OfIngress(in.Service)
-			way := c.newWay(r, routes, in.Service, cluster, id, "")
+			way := c.newWay(r, routes, in.Service, cluster, id, plan.Caller{})
 			way.Gateways = []string{string(intent.Ingress)}
 			limitToGateway(&way, &in)
 			c.addRawRoutes(&way, r, gatewayPods(cluster, in.Gateway), in.Host, routes)
@@ -309,7 +309,7 @@ func (c *serviceCalls) addIngress() {
 }
 
 // newWay returns the way of calls from a cluster to a port.
-func (c *serviceCalls) newWay(r *plan.CallerRoutes, routes []plan.CallRoute, port intent.ServicePort, cluster intent.Path, id identity, client intent.Path) response.Way {
+func (c *serviceCalls) newWay(r *plan.CallerRoutes, routes []plan.CallRoute, port intent.ServicePort, cluster intent.Path, id identity, from plan.Caller) response.Way {
 	if len(routes) == 0 {
 		if len(r.Problems) == 0 {
 			return response.Way{Problems: []string{"the service can't be reached from this cluster"}}
@@ -335,7 +335,7 @@ func (c *serviceCalls) newWay(r *plan.CallerRoutes, routes []plan.CallRoute, por
 						answers[server] = &answer{}
 					}
 					if !isJudged[server] {
-						v := c.verdictAt(r, server, port, id.over(share.TLSMode), client)
+						v := c.verdictAt(r, server, port, id.over(share.TLSMode), from)
 						if share.TLSMode == intent.TLSSimple && port.Protocol.IsHTTP() && c.hasSidecarOn(r, server) {
 							v = verdict{problem: "the service's sidecar refuses TLS for the app on an HTTP port", notEvaluated: v.notEvaluated}
 						}
