@@ -37,6 +37,9 @@ func openDataDir(dir, keyFile string, log *slog.Logger) (d dataDir, err error) {
 	if _, err := os.Stat(filepath.Join(dir, "log")); err == nil { // else it would pass for a new directory
 		return d, fmt.Errorf("%s: %w", filepath.Join(dir, "log"), state.ErrEarlierFormat)
 	}
+	if err := checkLogExists(dir); err != nil {
+		return d, err
+	}
 	if d.bolt, err = logstore.Open(dir); err != nil {
 		return d, err
 	}
@@ -48,6 +51,20 @@ func openDataDir(dir, keyFile string, log *slog.Logger) (d dataDir, err error) {
 		return d, err
 	}
 	return openDataDir(dir, keyFile, log) // the log is in another file now
+}
+
+// checkLogExists returns an error if the log is missing from a directory that a node has used.
+// The first start creates the log before the snapshot directory, so a crash can't leave that
+// directory without a log.
+func checkLogExists(dir string) error {
+	path := filepath.Join(dir, logstore.FileName)
+	if _, err := os.Stat(path); !errors.Is(err, os.ErrNotExist) {
+		return nil // logstore.Open reports other errors
+	}
+	if _, err := os.Stat(filepath.Join(dir, archive.SnapshotDirName)); errors.Is(err, os.ErrNotExist) {
+		return nil
+	}
+	return logstore.DamagedError(dir, fmt.Errorf("a node has used this directory, but %s is missing", logstore.FileName))
 }
 
 // encryptionKeyName is the name of the value in the log's file that has the id of the

@@ -64,10 +64,47 @@ func TestNodeID(t *testing.T) {
 	if diff := cmp.Diff([]string{"lock", "raft.db", "reserve", "snapshots"}, files); diff != "" {
 		t.Errorf("data directory (-want +got):\n%s", diff)
 	}
-	testfile.Remove(t, filepath.Join(c.Dir, logstore.FileName))
-	if _, err := Open(c); err == nil || !strings.Contains(err.Error(), logstore.FileName+" does not have the id") {
-		t.Errorf("without the log: error %v, want one that names its file", err)
+	if err := logstore.Replace(c.Dir, func(*logstore.BoltStore) error { return nil }); err != nil {
+		t.Fatal(err)
 	}
+	if _, err := Open(c); err == nil || !strings.Contains(err.Error(), logstore.FileName+" does not have the id") {
+		t.Errorf("with a new log: error %v, want one that names its file", err)
+	}
+}
+
+// TestLostLog checks that a node without snapshots refuses every start after it has lost its log.
+func TestLostLog(t *testing.T) {
+	c := testConfig(t.TempDir())
+	s := mustBeReady(t, c)
+	mustPropose(t, s, cluster("a"))
+	mustClose(t, s)
+	path := filepath.Join(c.Dir, logstore.FileName)
+
+	testfile.Write(t, path, "")
+	for range 2 {
+		if _, err := Open(c); !errors.Is(err, logstore.ErrDamaged) {
+			t.Fatalf("with an empty file: error %v, want %v", err, logstore.ErrDamaged)
+		}
+	}
+
+	testfile.Remove(t, path)
+	want := logstore.DamagedError(c.Dir, errors.New("a node has used this directory, but raft.db is missing"))
+	for range 2 {
+		if _, err := Open(c); err == nil || err.Error() != "open store: "+want.Error() {
+			t.Fatalf("without the file: error %v, want %v", err, want)
+		}
+	}
+}
+
+// TestUnusedDirectory starts a node on a new volume, after a crash during the creation of its log.
+func TestUnusedDirectory(t *testing.T) {
+	c := testConfig(t.TempDir())
+	if err := os.Mkdir(filepath.Join(c.Dir, "lost+found"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	testfile.Write(t, filepath.Join(c.Dir, "lock"), "")
+	testfile.Write(t, filepath.Join(c.Dir, logstore.FileName+".tmp"), "")
+	mustPropose(t, mustBeReady(t, c), cluster("a"))
 }
 
 // TestUnfinishedBootstrap starts a node that was killed after the first write of its
@@ -125,6 +162,7 @@ func TestRefuseEarlierFormat(t *testing.T) {
 
 func TestRemoveUnfinishedSnapshot(t *testing.T) {
 	c := testConfig(t.TempDir())
+	mustClose(t, mustBeReady(t, c))
 	left := filepath.Join(c.Dir, "snapshots", "1-2-3.tmp")
 	if err := os.MkdirAll(left, 0o700); err != nil {
 		t.Fatal(err)

@@ -39,10 +39,13 @@ type SnapshotStore struct {
 	damaged sync.Map // errors by snapshot id
 }
 
+// SnapshotDirName is the subdirectory of the data directory in which raft stores snapshots.
+const SnapshotDirName = "snapshots"
+
 // OpenSnapshots opens the snapshots in a data directory, and removes those that a
 // crash left unfinished.
 func OpenSnapshots(dir string, logs raft.LogStore, keys Keyring, logger hclog.Logger) (*SnapshotStore, error) {
-	s := &SnapshotStore{dir: filepath.Join(dir, "snapshots"), logs: logs, keys: keys}
+	s := &SnapshotStore{dir: filepath.Join(dir, SnapshotDirName), logs: logs, keys: keys}
 	var err error
 	if s.FileSnapshotStore, err = raft.NewFileSnapshotStoreWithLogger(dir, keptSnapshots, logger); err != nil {
 		return nil, fmt.Errorf("open snapshots: %w", err)
