@@ -5,8 +5,8 @@ import (
 	"github.com/meshwright/meshwright/internal/agentpb"
 )
 
-// newHold returns the hold in a report as the store keeps it, or nil if there is none.
-func newHold(in *agentpb.Hold) *intent.Hold {
+// NewHold returns the hold in a report as the store keeps it, or nil if there is none.
+func NewHold(in *agentpb.Hold) *intent.Hold {
 	if in == nil {
 		return nil
 	}

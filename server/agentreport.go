@@ -90,7 +90,7 @@ func (s *Server) recordReport(cluster intent.Path, in *agentpb.ReportRequest) (o
 // newAgentReport returns the report as the store keeps it. The Tracker sanitizes it.
 func newAgentReport(in *agentpb.ReportRequest) *intent.AgentReport {
 	out := &intent.AgentReport{
-		Version: in.AgentVersion, Objects: int(in.Resources), Used: int(in.Accepted), HeldBack: in.HeldBack, Hold: newHold(in.Hold),
+		Version: in.AgentVersion, Objects: int(in.Resources), Used: int(in.Accepted), HeldBack: in.HeldBack, Hold: NewHold(in.Hold),
 		AckError: in.AckError, ReadError: in.ReadError, Refusal: in.Refusal, ClockSkewSeconds: in.ClockSkewSeconds, OnlyRelays: in.OnlyRelays,
 	}
 	for _, i := range in.Istiods {

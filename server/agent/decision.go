@@ -39,10 +39,11 @@ func (c *configuration) decide(next *version) error {
 	if old == nil {
 		old = &version{snap: c.mirror.Next(nil, c.cluster, 0, nil)}
 	}
+	hold := describeHold(old.snap, next.snap)
 	offered, effect := checkpoint.PositionOf(next.checkpoint), timeline.Changes
 	switch {
 	case old.signed == nil: // the cluster may have objects that the agent has lost
-	case hasSameObjects(old.snap, next.snap):
+	case hold.Created+hold.Replaced+hold.Deleted == 0:
 		effect = timeline.ChangesNothing
 	case next.snap.Len() == 0:
 		effect = timeline.Empties
@@ -56,24 +57,15 @@ func (c *configuration) decide(next *version) error {
 	}
 	err := timeline.Decide(have, offered, effect)
 	if reason, isHold := errors.AsType[timeline.HoldError](err); isHold {
-		hold := describeHold(old.snap, next.snap)
 		hold.Timeline = offered.Timeline.ID
 		return &heldUpdate{reason: reason, hold: hold, position: offered}
 	}
 	return err
 }
 
-func hasSameObjects(a, b *snapshot.Snapshot) bool {
-	for _, t := range resource.Types {
-		if a.TypeVersion(t.ID) != b.TypeVersion(t.ID) {
-			return false
-		}
-	}
-	return true
-}
-
 // describeHold counts the differences between two snapshots, and names the first ones. Policies
-// come first, because they decide who may call.
+// come first, because they decide who may call. Creation times are not compared: they differ when
+// the same intents are applied to another store.
 func describeHold(old, next *snapshot.Snapshot) *agentpb.Hold {
 	hold := &agentpb.Hold{}
 	add := func(count *uint32, effect agentpb.HeldResource_Effect, o *resource.Resource) {
@@ -82,17 +74,18 @@ func describeHold(old, next *snapshot.Snapshot) *agentpb.Hold {
 		}
 	}
 	compare := func(id resource.TypeID) {
+		if old.TypeVersion(id) == next.TypeVersion(id) {
+			return
+		}
 		if id == resource.Secret && (old.LacksSecrets() || next.LacksSecrets()) { // the agent knows only their version
-			if old.TypeVersion(id) != next.TypeVersion(id) {
-				add(&hold.Replaced, agentpb.HeldResource_REPLACED, &resource.Resource{Type: resource.Types[id], Name: "*"})
-			}
+			add(&hold.Replaced, agentpb.HeldResource_REPLACED, &resource.Resource{Type: resource.Types[id], Name: "*"})
 			return
 		}
 		was, is := old.Resources(id), next.Resources(id)
 		for o := range is.All() {
 			if before := was.Get(o.FullName()); before == nil {
 				add(&hold.Created, agentpb.HeldResource_CREATED, o)
-			} else if before.Hash != o.Hash {
+			} else if before.Version != o.Version || before.Revision != o.Revision {
 				add(&hold.Replaced, agentpb.HeldResource_REPLACED, o)
 			}
 		}

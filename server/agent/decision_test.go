@@ -2,6 +2,7 @@ package agent
 
 import (
 	"crypto/sha256"
+	"encoding/json"
 	"errors"
 	"path/filepath"
 	"slices"
@@ -18,6 +19,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/internal/timeline"
@@ -183,6 +185,44 @@ func TestRestoreAfterJoin(t *testing.T) {
 	next.store.MustApply(t, fleettest.RemoveOp(clientPath(0)))
 	next.waitOnTimeline(rejoined, h)
 	next.waitOnTimeline(untouched, h)
+}
+
+// TestLostWritesAppliedAgain restores a backup into a new store, and creates a lost service again at
+// a later time. The hold lists the objects whose content differs, and ends when there are none.
+func TestLostWritesAppliedAgain(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	h := f.startHub("")
+	r := f.startInSync(f.config(fleettest.ClusterPath(0), h), h)
+	backup := f.store.Set()
+	f.store.MustApply(t, fleettest.ServiceOps(t, 0, 1)...)
+	f.waitInSync(r, h)
+	before := servedVersions(r)
+	h.stop()
+
+	next := newFleet(t, fleettest.Clusters(t, 2))
+	next.servers = f.servers
+	next.store.Restore(t, backup)
+	extra := fleettest.PutOp(t, clientPath(1)+"/access-points/extra", fleettest.AccessPointSpec("DELETE"))
+	later := state.Command{Kind: state.Transact, At: fleettest.Epoch.Add(time.Hour), Ops: append(fleettest.ServiceOps(t, 0, 1), extra)}
+	if err := next.store.Run(later); err != nil {
+		t.Fatal(err)
+	}
+	h = next.startHub(h.addr)
+	next.waitHeld(r, timeline.ErrLostWrites, before)
+
+	var got clusterStatus
+	if err := json.Unmarshal([]byte(statusOf(t, r)), &got); err != nil {
+		t.Fatal(err)
+	}
+	want := &intent.Hold{Timeline: next.store.Set().Timeline().ID, Replaced: 1, Objects: []intent.HeldObject{
+		{Effect: intent.Replaced, Kind: "AuthorizationPolicy", Namespace: "shop", Name: "mw-p-g0-in1-c-allow-o5kqxcp6iridw4uq"},
+	}}
+	if diff := cmp.Diff(want, got.Hold); diff != "" {
+		t.Errorf("the hold in the agent's status (-want +got):\n%s", diff)
+	}
+
+	next.store.MustApply(t, fleettest.RemoveOp(extra.Path))
+	next.waitOnTimeline(r, h)
 }
 
 // TestOlderBackup restores a backup from before a revocation, three times.

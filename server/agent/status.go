@@ -13,6 +13,9 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/server"
 )
 
 // linkStatus says whether a hub serves the agent, and since when.
@@ -73,6 +76,8 @@ type clusterStatus struct {
 	Certificate time.Time `json:"certificateNotAfter,omitzero"` // when the agent's certificate expires
 
 	MissingSecrets string `json:"missingSecrets,omitempty"` // why the agent can't apply the cluster's Secrets
+
+	Hold *intent.Hold `json:"hold,omitempty"` // what the held update would change
 }
 
 func (a *Agent) clusterStatus(l *link) clusterStatus {
@@ -83,6 +88,9 @@ func (a *Agent) clusterStatus(l *link) clusterStatus {
 	c := l.configuration
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	if c.held != nil {
+		out.Hold = server.NewHold(c.held.hold)
+	}
 	if out.HeldBack = c.heldBack; c.current != nil {
 		out.Timeline, out.Revision, out.Resources = c.position.Timeline.ID, c.current.checkpoint.Revision, c.current.snap.Len()
 		if c.takesSecrets {
