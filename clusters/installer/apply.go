@@ -76,10 +76,14 @@ func (i *Installer) apply(ctx context.Context, b *Bundle, dryRun bool) ([]Result
 	if err != nil {
 		return nil, err
 	}
-	if err := i.checkSource(last, b); err != nil {
+	digest, err := digestObjects(b.Objects)
+	if err != nil {
 		return nil, err
 	}
-	last.cluster, last.position, last.etag = i.Cluster, b.Position, b.ETag
+	if err := i.checkSource(last, b, digest); err != nil {
+		return nil, err
+	}
+	last.cluster, last.position, last.etag, last.digest = i.Cluster, b.Position, b.ETag, digest
 	if !dryRun { // first, so that no object is forgotten if the installer is killed
 		if err := last.save(ctx, i.api); err != nil {
 			return nil, err
@@ -104,7 +108,7 @@ func (i *Installer) apply(ctx context.Context, b *Bundle, dryRun bool) ([]Result
 
 // checkSource returns an error if the bundle is for another cluster than the last one, or if an agent
 // would not apply it either.
-func (i *Installer) checkSource(last *record, b *Bundle) error {
+func (i *Installer) checkSource(last *record, b *Bundle, digest string) error {
 	if i.Agent != nil || i.AcceptNewSource {
 		return nil
 	}
@@ -112,7 +116,7 @@ func (i *Installer) checkSource(last *record, b *Bundle) error {
 		return &staleBundleError{reason: fmt.Sprintf("the bundle of %s is installed here, and this one is of %s: to replace it, run the installer once with --accept-new-source", last.cluster, i.Cluster)}
 	}
 	effect := timeline.Changes
-	if b.ETag == last.etag {
+	if b.ETag == last.etag || digest == last.digest {
 		effect = timeline.ChangesNothing
 	} else if len(b.Objects) == 0 {
 		effect = timeline.Empties

@@ -1,11 +1,11 @@
 package installer
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
@@ -19,9 +19,22 @@ func TestSource(t *testing.T) {
 	const cluster = "edge/shop"
 	a, b := timeline.Timeline{ID: "a"}, timeline.Timeline{ID: "b"}
 	bundle := func(line timeline.Timeline, revision intent.Revision, etag string, objects int) Bundle {
-		return Bundle{ETag: etag, Position: timeline.Position{Timeline: line, Revision: revision, Changed: revision}, Objects: make([]*unstructured.Unstructured, objects)}
+		out := Bundle{ETag: etag, Position: timeline.Position{Timeline: line, Revision: revision, Changed: revision}}
+		for n := range objects {
+			out.Objects = append(out.Objects, newObject(schema.GroupVersionKind{Version: "v1", Kind: "Service"}, "shop", fmt.Sprint("s", n)))
+		}
+		return out
 	}
-	last := record{cluster: cluster, position: timeline.Position{Timeline: a, Revision: 100, Changed: 90}, etag: "last"}
+	digest := func(b Bundle) string {
+		sum, err := digestObjects(b.Objects)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return sum
+	}
+	last := record{cluster: cluster, position: timeline.Position{Timeline: a, Revision: 100, Changed: 90}, etag: "last", digest: digest(bundle(a, 100, "last", 2))}
+	changed := bundle(b, 1, "new", 2)
+	changed.Objects[1].Object["spec"] = map[string]any{"type": "NodePort"}
 	for name, test := range map[string]struct {
 		last   record
 		bundle Bundle
@@ -33,12 +46,14 @@ func TestSource(t *testing.T) {
 		"from a node that is late": {last, bundle(a, 99, "new", 1), "the hub is behind"},
 		"lost store":               {last, bundle(b, 1_000_000, "new", 1), "from another store"},
 		"lost store, filled again": {last, bundle(b, 1, "last", 1), ""},
+		"other creation times":     {last, bundle(b, 1, "new", 2), ""},
+		"other content":            {last, changed, "from another store"},
 		"recent backup":            {last, bundle(a.Fork(90, "c", 200, b), 200, "new", 1), ""},
 		"older backup":             {last, bundle(a.Fork(89, "c", 200, b), 200, "new", 1), "has lost writes"},
 		"another cluster":          {record{cluster: "edge/other"}, bundle(a, 2, "new", 1), "the bundle of edge/other is installed"},
 	} {
 		i := &Installer{Config: Config{Cluster: cluster}}
-		if err := i.checkSource(&test.last, &test.bundle); (err == nil) != (test.want == "") || err != nil && !strings.Contains(err.Error(), test.want) {
+		if err := i.checkSource(&test.last, &test.bundle, digest(test.bundle)); (err == nil) != (test.want == "") || err != nil && !strings.Contains(err.Error(), test.want) {
 			t.Errorf("%s: %v, want %q", name, err, test.want)
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/base64"
+	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
@@ -32,6 +33,7 @@ const (
 	clusterAnnotation  = "meshwright.io/cluster"
 	positionAnnotation = "meshwright.io/position"
 	etagAnnotation     = "meshwright.io/etag"
+	digestAnnotation   = "meshwright.io/digest"
 )
 
 // RecordName is the name of the ConfigMap that records the installation.
@@ -46,6 +48,7 @@ type record struct {
 	cluster  string            // that the bundle is for: provider/cluster
 	position timeline.Position // of the last bundle
 	etag     string            // of the last bundle
+	digest   string            // of the last bundle's objects
 
 	kinds      map[schema.GroupKind]bool // of which there are, or may be, objects that the installer has applied
 	namespaces map[string]bool           // in which these are
@@ -79,7 +82,7 @@ func loadRecord(ctx context.Context, api *APIServer, namespace string) (*record,
 	if tool, _, _ := strings.Cut(annotations[toolingAnnotation], "/"); tool != "meshwright" {
 		return nil, fmt.Errorf("the ConfigMap %s/%s was not made by meshwright: rename it, or use another --namespace", namespace, RecordName)
 	}
-	r.cluster, r.etag = annotations[clusterAnnotation], annotations[etagAnnotation]
+	r.cluster, r.etag, r.digest = annotations[clusterAnnotation], annotations[etagAnnotation], annotations[digestAnnotation]
 	if r.position, err = timeline.ParsePosition(annotations[positionAnnotation]); err != nil {
 		return nil, fmt.Errorf("the ConfigMap %s/%s has an invalid annotation %s: %w", namespace, RecordName, positionAnnotation, err)
 	}
@@ -111,7 +114,7 @@ func (r *record) save(ctx context.Context, api *APIServer) error {
 	annotations := map[string]string{
 		toolingAnnotation: "meshwright/v1", kindsAnnotation: strings.Join(kinds, ","),
 		namespacesAnnotation: strings.Join(slices.Sorted(maps.Keys(others)), ","),
-		clusterAnnotation:    r.cluster, positionAnnotation: r.position.String(), etagAnnotation: r.etag,
+		clusterAnnotation:    r.cluster, positionAnnotation: r.position.String(), etagAnnotation: r.etag, digestAnnotation: r.digest,
 	}
 	if maps.Equal(annotations, r.saved) {
 		return nil
@@ -122,4 +125,16 @@ func (r *record) save(ctx context.Context, api *APIServer) error {
 	}
 	r.saved = annotations
 	return nil
+}
+
+// digestObjects returns a hash of a bundle's manifests. Unlike the ETag, it does not depend on the
+// creation times of the intents, which differ when the same intents are applied to another store.
+func digestObjects(objects []*unstructured.Unstructured) (string, error) {
+	sum := sha256.New()
+	for _, o := range objects {
+		if err := json.NewEncoder(sum).Encode(o.Object); err != nil {
+			return "", fmt.Errorf("encode %s %s: %w", o.GetKind(), o.GetName(), err)
+		}
+	}
+	return base64.RawURLEncoding.EncodeToString(sum.Sum(nil)), nil
 }
