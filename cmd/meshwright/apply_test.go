@@ -86,6 +86,58 @@ No cluster's configuration would change.
 	}
 }
 
+// TestLargeFolder changes a few documents of a folder with more objects than one transaction takes.
+func TestLargeFolder(t *testing.T) {
+	doc := func(kind, metadata, spec string) string {
+		return fmt.Sprintf("---\n{apiVersion: meshwright.io/v1, kind: %s, metadata: {%s}, spec: {%s}}\n", kind, metadata, spec)
+	}
+	group := func(name string) string {
+		return doc("Group", "name: "+name, "namespace: "+name+", placements: [{apps: [web, api], selector: {tier: dc}}]")
+	}
+	service := func(group, allow string) string {
+		return doc("Service", "name: api, group: "+group, "port: 80, targetPort: 80, clients: [{name: web, allow: ["+allow+"]}]")
+	}
+	var filler strings.Builder
+	for i := range 1000 {
+		filler.WriteString(doc("Cluster", fmt.Sprint("name: idle-", i), ""))
+	}
+	base := doc("Cluster", "name: dc-1, labels: {tier: dc}", "") + doc("Cluster", "name: dc-2, labels: {tier: dc}", "") + group("prod")
+	stored := base + service("prod", "GET /a, POST /b")
+	changed := base + service("prod", "GET /a")
+
+	url := newClient(t, mustStart(t)).URL()
+	rollout := "apply --rollout " + testfile.Temp(t, "waves: [{percent: 50}]\nsoak: 1h")
+	run := func(text, command string) result {
+		return meshwright(text, nil, append(strings.Fields(command), "-f", "-", "--server", url)...)
+	}
+	want := result{cli.ExitUsage, "", "meshwright: a rollout is one transaction, and these 1008 objects need 2: change fewer objects at a time, or omit --rollout\n"}
+	if diff := cmp.Diff(want, run(filler.String()+stored, rollout)); diff != "" {
+		t.Errorf("the first apply (-want +got):\n%s", diff)
+	}
+	mustRun(t, filler.String()+stored, nil, "apply", "-f", "-", "--server", url)
+
+	// The unchanged clusters must make no difference to a dry run.
+	compare := func(name, text string, diffCode int) {
+		t.Helper()
+		for command, code := range map[string]int{"diff": diffCode, "apply --dry-run": 0} {
+			small, large := run(text, command), run(filler.String()+text, command)
+			if diff := cmp.Diff(small.Stdout, large.Stdout); diff != "" || large.Code != code {
+				t.Errorf("%s, %s: exit code %d, want %d (-small +large):\n%s%s", name, command, large.Code, code, diff, large.Stderr)
+			}
+		}
+	}
+	compare("no change", stored, 0)
+	compare("a removed access point", changed, 1)
+	compare("a service in a new group", stored+group("test")+service("test", "GET /a"), 1)
+
+	for _, want := range []string{"started   rollout 3\n", "running   rollout 3\n"} {
+		if got := run(filler.String()+changed, rollout); got.Code != 0 || got.Stdout != want {
+			t.Errorf("got %+v, want %q", got, want)
+		}
+	}
+	compare("a revert of the rollout", stored, 1)
+}
+
 // TestSeveralTransactions applies more objects than one transaction takes.
 func TestSeveralTransactions(t *testing.T) {
 	var sizes []int

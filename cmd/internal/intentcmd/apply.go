@@ -30,7 +30,8 @@ them. A Client replaces its access points. ` + "`meshwright explain`" + ` lists 
 
 Clusters are applied first, then the rest from the top of the tree down. All objects go to the server in one
 transaction, which is applied whole or not at all. If there are more than 1,000 objects, or more than 1 MiB, they
-need several transactions, and apply says so. Warnings of the server go to standard error.
+need several transactions, and apply says so. With --rollout or --dry-run, these limits count only the documents that
+change. Warnings of the server go to standard error.
 
 A change that takes protection or routes from a cluster is refused, unless --confirm lets it pass.
 
@@ -124,6 +125,12 @@ func (a *applier) apply(ctx context.Context, docs []documents.Document) error {
 	}
 	if a.set != "" {
 		if ops, err = a.joinSet(ctx, docs, ops); err != nil {
+			return err
+		}
+	}
+	wantsOneTransaction := a.dryRun || a.rollout != ""
+	if wantsOneTransaction && len(client.Transactions(slices.Concat(ops, parts))) > 1 {
+		if ops, err = a.omitUnchanged(ctx, ops); err != nil {
 			return err
 		}
 	}

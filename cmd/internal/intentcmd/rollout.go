@@ -49,7 +49,7 @@ func (f *strategyFlag) addTo(cmd *cobra.Command) {
 func (f strategyFlag) transactions(ops []client.Operation) ([]*client.Transaction, error) {
 	all := client.Transactions(ops)
 	if f != "" && len(all) > 1 {
-		return nil, cli.Usagef("a rollout is one transaction, and these %d objects need %d: give only those that change", len(ops), len(all))
+		return nil, cli.Usagef("a rollout is one transaction, and these %d objects need %d: change fewer objects at a time, or omit --rollout", len(ops), len(all))
 	}
 	for _, t := range all {
 		t.Rollout = string(f)
