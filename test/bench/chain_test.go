@@ -83,16 +83,6 @@ func (c *chainHub) bundle() string {
 	return string(objects)
 }
 
-// measure adds the CPU time of some work and its aftermath. A goal of 0 is none.
-func (c *chainHub) measure(metric string, goal float64, work func()) {
-	before := c.cpu(c.pid)
-	work()
-	c.settle(c.pid)
-	if c.add(metric, c.cpu(c.pid)-before); goal > 0 {
-		c.atMost(metric, goal)
-	}
-}
-
 // measureNewShops fails if a new shop changes another one.
 func (c *chainHub) measureNewShops() {
 	before, shops := c.bundle(), c.chain.Shops

@@ -167,6 +167,16 @@ func (h *hub) liveMemory() float64 {
 	return (h.numberAfter("# HeapAlloc =", stats) + h.numberAfter("# Stack =", stats)) / 1e6
 }
 
+// measure adds the CPU time of some work and its aftermath. A goal of 0 is none.
+func (h *hub) measure(metric string, goal float64, work func()) {
+	before := h.cpu(h.pid)
+	work()
+	h.settle(h.pid)
+	if h.add(metric, h.cpu(h.pid)-before); goal > 0 {
+		h.atMost(metric, goal)
+	}
+}
+
 // profile writes profiles of the CPU and the heap while it repeats some work, if the flag asks for it.
 func (h *hub) profile(work func()) {
 	if h == nil || !*profiles {

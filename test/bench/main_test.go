@@ -72,8 +72,10 @@ func newPart(t *testing.T, title string, plotted ...string) *report.Part {
 	return p
 }
 
-// sortName puts B10 after B9.
-func sortName(p *report.Part) string { return strings.Replace(p.Name, "B10", "BX", 1) }
+// sortName puts B10 and B11 after B9.
+func sortName(p *report.Part) string {
+	return strings.NewReplacer("B10", "BX", "B11", "BY").Replace(p.Name)
+}
 
 // row collects the figures of one server.
 type row struct {

@@ -1,0 +1,89 @@
+//go:build manual
+
+package bench
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+func TestB11(t *testing.T) {
+	part := newPart(t, "clusters that call each other: each service runs on all clusters, and has two clients")
+	part.Settings["all"] = "defaults but for addresses and certificates; each cluster has a gateway and its own trust domain; no edge is connected; CPU is the node's, from the request until it is idle"
+	for _, shape := range []meshShape{
+		{services: 200, clusters: 5, regions: 1, scope: "fleet"},
+		{services: 20, clusters: 100, regions: 5, scope: "region"},
+		{services: 3, clusters: 300, regions: 4, scope: "region"},
+	} {
+		run(t, part, fmt.Sprintf("%s, %d services, %d clusters", ours, shape.services, shape.clusters), func(r row) {
+			h := r.startNode()
+			apply := func(documents string) { h.node.Run(h, documents, "apply", "-f", "-", "--confirm", "--timeout", "5m") }
+			h.settle(h.pid)
+			h.measure("first apply: CPU, ms", 1000, func() { apply(shape.documents()) })
+
+			changes := 0
+			steps := []struct {
+				name     string
+				goal     float64
+				document func() string
+			}{
+				{"an unrelated app", 50, func() string { return shape.group(changes) }},
+				{"one path of one client", 100, func() string { return shape.service(0, changes) }},
+				{"a new cluster", 500, func() string { return shape.cluster(shape.clusters + changes) }},
+			}
+			for _, step := range steps { // new clusters come last, because they change the shape
+				work := func() { changes++; apply(step.document()) }
+				h.measure(step.name+": CPU, ms", step.goal, work)
+				named := *h // each step has its own profile
+				named.name += ", " + step.name
+				named.profile(work)
+			}
+		})
+	}
+}
+
+// meshShape describes a fleet in which all services run on all clusters.
+type meshShape struct {
+	services, clusters, regions int
+	scope                       string
+}
+
+func (s meshShape) documents() string {
+	all := []string{s.group(0)}
+	for i := range s.clusters {
+		all = append(all, s.cluster(i))
+	}
+	for i := range s.services {
+		all = append(all, s.service(i, 0))
+	}
+	return strings.Join(all, "")
+}
+
+func (s meshShape) cluster(i int) string {
+	const spec = "network: site-%d, trustDomain: site-%[1]d.example, region: r%d, gateways: [{name: eastwestgateway, role: eastwest, addresses: [198.18.%d.%d]}]"
+	return formatDocument("Cluster", fmt.Sprintf("name: site-%d, labels: {tier: site}", i), fmt.Sprintf(spec, i, i%s.regions, i/250, i%250+1))
+}
+
+// group places the apps of all services. After the first apply, it also places an app that no service mentions.
+func (s meshShape) group(change int) string {
+	var apps []string
+	for i := range s.services {
+		apps = append(apps, fmt.Sprint("svc-", i))
+	}
+	if change > 0 {
+		apps = append(apps, fmt.Sprint("unrelated-", change))
+	}
+	return formatDocument("Group", "name: prod, project: retail", "placements: [{apps: ["+strings.Join(apps, ", ")+"], selector: {tier: site}}]")
+}
+
+// service returns a service that the next two services call. One path of its first client depends on change.
+func (s meshShape) service(i, change int) string {
+	const client = "{name: svc-%d, allow: [GET /items/*, POST /orders/%d]}"
+	spec := fmt.Sprintf("port: 8080, targetPort: 8080, scope: %s, clients: ["+client+", "+client+"]", s.scope, (i+1)%s.services, change, (i+2)%s.services, 0)
+	return formatDocument("Service", fmt.Sprintf("name: svc-%d, project: retail, group: prod", i), spec)
+}
+
+func formatDocument(kind, metadata, spec string) string {
+	return fmt.Sprintf("---\n{apiVersion: meshwright.io/v1, kind: %s, metadata: {%s}, spec: {%s}}\n", kind, metadata, spec)
+}
