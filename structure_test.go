@@ -48,7 +48,7 @@ var soleImporters = map[string]string{
 // purePackages, with the packages below them, compute the same result from the same input on
 // each node, whatever its environment. They must not import impurePackages.
 var (
-	purePackages   = []string{"api/intent", "api/document", "internal/state", "internal/timeline", "snapshot/plan", "snapshot/generate", "snapshot/affected", "snapshot/admission", "clusters/doctor"}
+	purePackages   = []string{"api/intent", "api/document", "internal/state", "internal/rules", "internal/timeline", "snapshot/plan", "snapshot/generate", "snapshot/affected", "snapshot/admission", "clusters/doctor"}
 	impurePackages = []string{"os", "math/rand", "math/rand/v2", "crypto/rand", "log", "log/slog", "net/http"}
 )
 
@@ -122,6 +122,17 @@ func TestImports(t *testing.T) {
 				t.Errorf("%s must not import %s: its result must depend only on its input", name, path)
 			}
 		}
+	}
+}
+
+// TestStoreKnowsNoRules checks that replaying a log can't depend on the rules of a release, even indirectly.
+func TestStoreKnowsNoRules(t *testing.T) {
+	out, err := exec.CommandContext(t.Context(), "go", "list", "-deps", "./raftstore/...").Output()
+	if err != nil {
+		t.Fatalf("go list: %v", err)
+	}
+	if slices.Contains(strings.Fields(string(out)), module+"/internal/rules") {
+		t.Error("raftstore must not depend on internal/rules: see docs/design/write-path.md")
 	}
 }
 

@@ -10,7 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/fleettest"
-	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/rules"
 )
 
 const virtualServices, serviceEntries = "networking.istio.io/VirtualService", "networking.istio.io/ServiceEntry"
@@ -34,7 +34,7 @@ func newTracker(m *fleettest.MemoryStore) *Tracker {
 
 func storeAcknowledgments(t *testing.T, m *fleettest.MemoryStore, taken []intent.Acknowledgment) {
 	t.Helper()
-	if err := m.Run(state.Command{Kind: state.Acknowledge, At: fleettest.Epoch, Acknowledgments: taken}); err != nil {
+	if err := m.Run(rules.Command{Kind: rules.Acknowledge, At: fleettest.Epoch, Acknowledgments: taken}); err != nil {
 		t.Fatal(err)
 	}
 }

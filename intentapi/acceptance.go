@@ -11,8 +11,6 @@ import (
 	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
-	"github.com/meshwright/meshwright/internal/conflict"
-	"github.com/meshwright/meshwright/internal/state"
 )
 
 // acceptTimeline lets the agents of some clusters take the store's configuration, whatever they
@@ -26,26 +24,24 @@ func acceptTimeline(r *request) (*rest.Response, error) {
 		return nil, err
 	}
 	answer := response.Acceptance{Timeline: r.Set.Timeline().ID, Revision: r.Set.Revision()}
+	var warnings []string
 	for batch := range slices.Chunk(clusters, intent.MaxOps) {
-		err := conflict.Retry(r.Store, func(set *state.Set) error {
-			if set.Timeline().ID != answer.Timeline {
-				return problem.New(http.StatusConflict, "the store was restored during the request: check the status of the clusters, and accept them again")
+		done, err := r.commitLatest(func() (ops []intent.Op, _ error) {
+			if r.Set.Timeline().ID != answer.Timeline {
+				return nil, problem.New(http.StatusConflict, "the store was restored during the request: check the status of the clusters, and accept them again")
 			}
-			command := state.Command{Kind: state.Transact}
 			for _, cluster := range batch {
-				command.Ops = append(command.Ops, set.Accept(cluster, r.Now()))
+				ops = append(ops, r.Set.Accept(cluster, r.Now()))
 			}
-			r.SetAuthor(&command)
-			done, err := r.Propose(command)
-			answer.Revision = done.Revision
-			return err
+			return ops, nil
 		})
 		if err != nil {
 			return nil, err
 		}
+		answer.Revision, warnings = done.Revision, done.Warnings
 	}
 	answer.Clusters = r.Set.NameClusters(&answer.ClusterGroups, clusters)
-	return &rest.Response{Status: http.StatusOK, Body: answer, Revision: answer.Revision, Warnings: r.successorWarnings()}, nil
+	return &rest.Response{Status: http.StatusOK, Body: answer, Revision: answer.Revision, Warnings: warnings}, nil
 }
 
 // clustersToAccept returns the clusters that the query names or selects, in path order. A report

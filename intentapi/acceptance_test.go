@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/timeline"
 )
@@ -27,7 +28,7 @@ func TestAccept(t *testing.T) {
 		}
 		reports = append(reports, intent.Acknowledgment{Cluster: intent.ClusterPath("acme", name), Type: intent.AgentType, At: time.Now(), Agent: report})
 	}
-	if _, err := s.store.Propose(t.Context(), state.Command{Kind: state.Acknowledge, Acknowledgments: reports}); err != nil {
+	if _, err := rules.Commit(t.Context(), s.store, rules.Command{Kind: rules.Acknowledge, Acknowledgments: reports}); err != nil {
 		t.Fatal(err)
 	}
 	agent := s.must(200, "GET", clustersPath+"/shop-0/status", "").decoded(t).(map[string]any)["agent"].(map[string]any)
@@ -70,13 +71,15 @@ func TestBundlePosition(t *testing.T) {
 	known := "?etag=" + strings.Trim(s.must(200, "GET", path, "").header.Get("ETag"), `"`) + "&timeline="
 	s.must(201, "POST", clustersPath, `{"metadata":{"name":"new"}}`)
 	s.must(304, "GET", path+known+first, "")
+	s = start(t)
+	replaced := s.store.Set().Timeline().ID
 	s.must(200, "POST", s.restorePath(), backup)
 	second := s.store.Set().Timeline().ID
 	got, err := timeline.ParsePosition(s.must(200, "GET", path+known+first, "").header.Get("Meshwright-Position"))
 	if err != nil || got.Changed == 0 || got.Changed > got.Revision {
 		t.Fatalf("the position is %s, %v", got, err)
 	}
-	want := timeline.Timeline{ID: second, Start: 9, Ancestors: []timeline.Point{{Timeline: first, Revision: 7}}}
-	diff(t, "the position", timeline.Position{Timeline: want, Revision: 9, Changed: got.Changed}, got)
+	want := timeline.Timeline{ID: second, Start: state.RevisionGap + 8, Ancestors: []timeline.Point{{Timeline: first, Revision: 7}, {Timeline: replaced}}}
+	diff(t, "the position", timeline.Position{Timeline: want, Revision: want.Start, Changed: got.Changed}, got)
 	s.must(304, "GET", path+known+second, "")
 }

@@ -6,7 +6,6 @@ import (
 	"log/slog"
 	"net/http"
 	"net/url"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -19,6 +18,7 @@ import (
 	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/intentapi/openapi"
+	"github.com/meshwright/meshwright/intentapi/pipeline"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/bundle"
@@ -102,13 +102,13 @@ func (c Config) Validate() error {
 type API struct {
 	Config
 	server       *rest.Server
+	writes       *pipeline.Pipeline
 	decoder      codec.Decoder
 	engine       *gin.Engine
 	repositories *lru.Cache[intent.Path, *bundle.Repository] // by cluster
 	restoring    atomic.Bool                                 // a restore is running
 	fleet        fleetFeed
-	writing      sync.RWMutex // see [request.commitJudged]
-	isOffline    bool         // see [Offline]
+	isOffline    bool // see [Offline]
 }
 
 // New returns an API.
@@ -129,6 +129,7 @@ func newAPI(config Config) (*API, error) {
 		return nil, err
 	}
 	a := &API{Config: config, server: rest.New(config.Config, doc), decoder: codec.Decoder{Document: doc}, repositories: repositories}
+	a.writes = &pipeline.Pipeline{Store: config.Store, Now: config.Now, HasSuccessor: config.HasSuccessor, WarnUnencryptedKeys: config.WarnUnencryptedKeys}
 	a.engine = a.newEngine()
 	return a, nil
 }

@@ -18,7 +18,7 @@ import (
 	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
-	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/testing/golden"
 	"github.com/meshwright/meshwright/raftstore"
 )
@@ -433,8 +433,8 @@ func TestWriteAfterRoleRemoval(t *testing.T) {
 			lost := root.must(200, "GET", binding, "").body
 
 			store.paused.Store(store.Store.Set())
-			if _, err := store.Store.Propose(t.Context(), state.Command{
-				Kind: state.Transact, At: time.Now(), Ops: []intent.Op{{Method: intent.Delete, Path: intent.Path(binding)}},
+			if _, err := rules.Commit(t.Context(), store.Store, rules.Command{
+				Kind: rules.Transact, At: time.Now(), Ops: []intent.Op{{Method: intent.Delete, Path: intent.Path(binding)}},
 			}); err != nil {
 				t.Fatal(err)
 			}
@@ -490,7 +490,7 @@ func (s *server) writeExample(operation map[string]any, template, method string)
 	case strings.HasPrefix(template, "/v2/join-requests/"):
 		request := intent.Path(path[:strings.LastIndex(path, "/")])
 		ops := []intent.Op{s.store.Set().Replace(request, &intent.JoinRequestSpec{ExpiresAt: time.Now().Add(time.Hour)})}
-		if _, err := s.store.Propose(s.t.Context(), state.Command{Kind: state.Transact, At: time.Now(), Ops: ops}); err != nil {
+		if _, err := rules.Commit(s.t.Context(), s.store, rules.Command{Kind: rules.Transact, At: time.Now(), Ops: ops}); err != nil {
 			s.t.Fatal(err)
 		}
 	case template == "/v2/agent-authority":
@@ -510,8 +510,8 @@ func TestReadAfterRoleRemoval(t *testing.T) {
 	root, viewer := caller("root"), caller("viewer")
 	viewer.must(200, "GET", inboundPath, "")
 	store.paused.Store(store.Store.Set())
-	if _, err := store.Store.Propose(t.Context(), state.Command{
-		Kind: state.Transact, At: time.Now(), Ops: []intent.Op{{Method: intent.Delete, Path: "/v2/role-bindings/viewer"}},
+	if _, err := rules.Commit(t.Context(), store.Store, rules.Command{
+		Kind: rules.Transact, At: time.Now(), Ops: []intent.Op{{Method: intent.Delete, Path: "/v2/role-bindings/viewer"}},
 	}); err != nil {
 		t.Fatal(err)
 	}

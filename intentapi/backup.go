@@ -13,21 +13,17 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/intentapi/pipeline"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/internal/timeline"
-	"github.com/meshwright/meshwright/snapshot"
-	"github.com/meshwright/meshwright/snapshot/traffic"
 )
 
-// Backups writes and restores backups of the store.
+// Backups writes and reads backups of the store.
 type Backups interface {
 	// WriteBackup writes a Set of this store as a backup.
 	WriteBackup(context.Context, io.Writer, *state.Set) error
 	// ReadBackup reads a backup to its end and verifies it.
 	ReadBackup(io.Reader) (*state.Set, error)
-	// Restore replaces everything in the store with a backup, if author still has the
-	// roles in authorization. Its errors are those of [Store.Propose].
-	Restore(ctx context.Context, backup *state.Set, author string, authorization *state.Authorization) (state.Result, error)
 }
 
 // backupType is the media type of a backup.
@@ -40,7 +36,7 @@ func getBackup(r *request) (*rest.Response, error) {
 		return nil, err
 	}
 	if r.Gin.Request.Method != http.MethodHead {
-		_ = r.RecordOutcome(nil, r.Set.Revision(), nil) // for the audit log
+		_ = r.RecordOutcome(r.Set.Revision(), nil) // for the audit log
 		r.AuditKeys("", keysInBackup(r.Set))
 	}
 	h := r.Gin.Writer.Header()
@@ -59,7 +55,7 @@ func getBackup(r *request) (*rest.Response, error) {
 // keysInBackup identifies the private keys in the backup of a Set. Its history has earlier ones.
 func keysInBackup(set *state.Set) (keys []intent.KeyRef) {
 	isListed := map[intent.KeyRef]bool{}
-	for record := range set.WithoutPendingRestore().Records() {
+	for record := range set.ForBackup().Records() {
 		stored := record.Object
 		if record.HistoryEntry != nil {
 			stored = record.HistoryEntry.Before
@@ -76,15 +72,11 @@ func keysInBackup(set *state.Set) (keys []intent.KeyRef) {
 	return keys
 }
 
-// postBackup replaces everything in the store with a backup. With dryRun=true it only
+// postBackup restores a backup. With dryRun=true it only
 // verifies the backup, and returns how much would change.
 func postBackup(r *request) (*rest.Response, error) {
-	dryRun, err := r.BoolParameter("dryRun")
-	if err != nil {
-		return nil, err
-	}
-	isConfirmed, err := r.BoolParameter("confirm")
-	if err != nil {
+	var options pipeline.Options
+	if err := r.readOptions(&options); err != nil {
 		return nil, err
 	}
 	switch id := r.Set.StoreID(); r.Gin.Query("store") {
@@ -106,34 +98,11 @@ func postBackup(r *request) (*rest.Response, error) {
 	if err := r.catchUp(); err != nil {
 		return nil, err
 	}
-	next, done, err := r.Set.Restore(backup, r.Now())
+	done, err := r.Submit(r.writes, pipeline.Fixed(rules.Command{Kind: rules.Restore, Backup: backup}), options)
 	if err != nil {
 		return nil, err
 	}
-	var held, reverted []intent.Path
-	if r.Set.Timeline().IsRelated(backup.Timeline()) {
-		if held, reverted, err = clustersAhead(r.Context, r.Set, next, done.Changes); err != nil {
-			return nil, err
-		}
-	}
-	var losses []string
-	if !isConfirmed {
-		if losses, err = traffic.Losses(r.Context, r.Set, next, done.Changes, r.CanSee); err != nil {
-			return nil, err
-		}
-	}
-	if !dryRun {
-		if len(losses) > 0 {
-			return nil, problem.Unconfirmed(losses)
-		}
-		done, err = r.Backups.Restore(r.Context, backup, r.Caller.Name, r.Authorization())
-		err = r.RecordOutcome(nil, done.Revision, err)
-	}
-	if err != nil {
-		return nil, err
-	}
-	result := response.Restore{Revision: done.Revision, Backup: response.BackupOrigin{Store: backup.StoreID(), Revision: backup.Revision()}, NeedsConfirmation: losses}
-	result.Held, result.Reverted = r.Set.NameClusters(&result.ClusterGroups, held), r.Set.NameClusters(&result.ClusterGroups, reverted)
+	result := response.Restore{Revision: done.Revision, Backup: response.BackupOrigin{Store: backup.StoreID(), Revision: backup.Revision()}, Warnings: done.Warnings, NeedsConfirmation: done.Losses}
 	for _, c := range done.Changes {
 		switch {
 		case c.Old == nil:
@@ -145,30 +114,10 @@ func postBackup(r *request) (*rest.Response, error) {
 		}
 	}
 	resp := &rest.Response{Status: http.StatusOK, Body: result}
-	if !dryRun {
+	if !options.DryRun {
 		resp.Revision = done.Revision
 	}
 	return resp, nil
-}
-
-// clustersAhead returns the clusters whose objects a restore takes back: those that hold the update,
-// and those that can't.
-func clustersAhead(ctx context.Context, old, next *state.Set, changes []state.Change) (held, reverted []intent.Path, err error) {
-	losesWrites := !next.Timeline().Includes(timeline.Point{Timeline: old.Timeline().ID, Revision: old.Revision()})
-	if !losesWrites {
-		return nil, nil, nil
-	}
-	changed, err := snapshot.ChangedClusters(ctx, old, next, changes)
-	for _, cluster := range changed {
-		switch acknowledged := old.Acknowledged(cluster); {
-		case old.Get(cluster) == nil:
-		case old.HasAgent(cluster) || acknowledged[intent.BundleType].Type != "":
-			held = append(held, cluster)
-		default:
-			reverted = append(reverted, cluster)
-		}
-	}
-	return held, reverted, err
 }
 
 // readBackup reads the request's body, which may be larger and take longer than that of

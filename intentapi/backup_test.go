@@ -55,12 +55,19 @@ func TestRestore(t *testing.T) {
 	s.must(201, "POST", clustersPath, `{"metadata":{"name":"new"}}`)
 	changed := s.content()
 
-	want := `{"revision":11,"backup":{"store":"` + id + `","revision":7},"created":2,"replaced":1,"deleted":1,"reverted":["acme/edge-1","acme/edge-2"]}`
-	diff(t, "dry run", parse(t, want), s.must(200, "POST", s.restorePath()+"&dryRun=true", backup).decoded(t))
+	want := `{"revision":11,"backup":{"store":"` + id + `","revision":7},"created":2,"replaced":1,"deleted":1}`
+	undone := []string{
+		"accesspoint shop/store/v1/production/traffic/basket/web/read would be created again",
+		"client shop/store/v1/production/traffic/basket/web would be created again",
+		"cluster acme/new would be deleted",
+		"service shop/store/v1/production/traffic/basket would be reverted",
+	}
+	diff(t, "without confirmation", undone, s.do("POST", s.restorePath(), backup).losses(t))
+	diff(t, "dry run", parse(t, strings.TrimSuffix(want, "}")+`,"needsConfirmation":`+encode(t, undone)+"}"), s.must(200, "POST", s.restorePath()+"&dryRun=true", backup).decoded(t))
 	diff(t, "after a dry run", changed, s.content())
 
 	events := s.events(t.Context(), "")
-	r := s.must(200, "POST", s.restorePath(), backup)
+	r := s.must(200, "POST", s.restorePath()+"&confirm=true", backup)
 	diff(t, "restore", parse(t, want), r.decoded(t))
 	diff(t, "Meshwright-Revision", "11", r.header.Get("Meshwright-Revision"))
 	diff(t, "after a restore", content, s.content())
@@ -84,11 +91,11 @@ func TestRestore(t *testing.T) {
 		t.Errorf("the inbound is %s at %s", r.body, r.header.Get("ETag"))
 	}
 
-	again := s.must(200, "POST", s.restorePath(), backup)
+	again := s.must(200, "POST", s.restorePath()+"&confirm=true", backup)
 	diff(t, "once more", parse(t, `{"revision":11,"backup":{"store":"`+id+`","revision":7},"created":0,"replaced":0,"deleted":0}`), again.decoded(t))
 
 	empty := start(t)
-	r = empty.must(200, "POST", empty.restorePath(), backup)
+	r = empty.must(200, "POST", empty.restorePath()+"&confirm=true", backup)
 	diff(t, "into another store", parse(t, `{"revision":1000000008,"backup":{"store":"`+id+`","revision":7},"created":7,"replaced":0,"deleted":0}`), r.decoded(t))
 	diff(t, "another store's objects", content, empty.content())
 }
@@ -120,7 +127,7 @@ func TestRestoreRefuses(t *testing.T) {
 	if s.store.Set() != before {
 		t.Error("a refused restore changed the store")
 	}
-	s.must(200, "POST", s.restorePath(), backup)
+	s.must(200, "POST", s.restorePath()+"&confirm=true", backup)
 
 	small := start(t, func(c *intentapi.Config, _ *raftstore.Config) { c.MaxBackup = 100 })
 	small.must(413, "POST", small.restorePath(), backup)

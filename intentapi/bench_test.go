@@ -16,6 +16,7 @@ import (
 	"github.com/meshwright/meshwright/clusters/delivery"
 	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot"
 )
@@ -100,8 +101,8 @@ type memory struct {
 func (m *memory) Set() *state.Set { return m.set }
 func (m *memory) Ready() error    { return nil }
 
-func (m *memory) Propose(_ context.Context, c state.Command) (state.Result, error) {
-	next, result, err := m.set.Apply(c)
+func (m *memory) Propose(_ context.Context, c rules.Command) (rules.Result, error) {
+	next, result, err := rules.Apply(m.set, c)
 	m.set = next
 	return result, err
 }

@@ -16,7 +16,9 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/intentapi/pipeline"
 	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/timeline"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/bundle"
@@ -144,11 +146,8 @@ func postBundle(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := r.beginClaim(); err != nil {
-		return nil, err
-	}
-	done, err := r.updateObject(p, []any{"bundle", p, o}, func(old *intent.Object) (*intent.Object, error) {
-		if old == nil && r.Set.IsDeletedCluster(p) {
+	done, err := r.updateObject(p, []any{"bundle", p, o}, pipeline.Consent{}, func(set *state.Set, old *intent.Object) (*intent.Object, error) {
+		if old == nil && set.IsDeletedCluster(p) {
 			// It would come back without its labels, and its installer would delete all objects.
 			return nil, problem.New(http.StatusConflict, fmt.Sprintf(
 				"cluster %s was deleted, and may not register itself again: stop its installer, or have an admin create the cluster again, with its labels", p.ClusterName()))
@@ -172,7 +171,7 @@ func postBundle(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	resp.Warnings = claimWarnings(r.Store.Set(), p)
+	resp.Warnings = pipeline.IgnoredFieldWarnings(r.Store.Set(), p)
 	if done.Effects[0] == intent.Created {
 		resp.Status, resp.Location = http.StatusCreated, string(p)
 	}

@@ -14,7 +14,8 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
-	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/intentapi/pipeline"
+	"github.com/meshwright/meshwright/internal/rules"
 )
 
 // postReport stores an installer's report about a bundle. The store keeps only the
@@ -49,7 +50,7 @@ func postReport(r *request) (*rest.Response, error) {
 	if !clusters.IsInstallerReportDue(set, next, next.At) {
 		return done, nil
 	}
-	_, err = r.Propose(state.Command{Kind: state.Acknowledge, At: next.At, Acknowledgments: []intent.Acknowledgment{next}})
+	_, err = r.Submit(r.writes, pipeline.Fixed(rules.Command{Kind: rules.Acknowledge, Acknowledgments: []intent.Acknowledgment{next}}), pipeline.Options{})
 	return done, err
 }
 

@@ -13,7 +13,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/metricstest"
-	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -28,7 +28,7 @@ var (
 func startChain(t testing.TB, chain fleettest.Chain) *server {
 	s := start(t)
 	for ops := range slices.Chunk(chain.Ops(t), intent.MaxOps) {
-		if _, err := s.store.Propose(t.Context(), state.Command{Kind: state.Transact, At: time.Now(), Ops: ops}); err != nil {
+		if _, err := rules.Commit(t.Context(), s.store, rules.Command{Kind: rules.Transact, At: time.Now(), Ops: ops}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -113,7 +113,7 @@ func TestChainStatusGroups(t *testing.T) {
 	// All shops lose their way to the data centers, which is one problem for each of these.
 	for i := range fleettest.DataCenters {
 		op := fleettest.PutOp(t, fleettest.DataCenterPath(i), &intent.ClusterSpec{Network: fmt.Sprint("dc-", i)}, "tier", "dc")
-		if _, err := s.store.Propose(t.Context(), state.Command{Kind: state.Transact, At: time.Now(), Ops: []intent.Op{op}}); err != nil {
+		if _, err := rules.Commit(t.Context(), s.store, rules.Command{Kind: rules.Transact, At: time.Now(), Ops: []intent.Op{op}}); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -59,7 +59,6 @@ func TestStoreErrors(t *testing.T) {
 	}{
 		{intent.ErrUnknownOutcome, 503, unknown},
 		{errors.New("dial 10.1.2.3:9019: no route to host"), 503, unknown}, // the response does not name the address
-		{intent.ErrTooLarge, 413, `{"type":"urn:meshwright:problem:too-large","title":"Request Entity Too Large","status":413,"detail":"the change is too large for one entry of the log: split it"}`},
 	} {
 		f.propose = func() error { return c.err }
 		diff(t, c.err.Error(), parse(t, c.want), s.must(c.status, "POST", clustersPath, `{"metadata":{"name":"edge-1"}}`).problem(t))

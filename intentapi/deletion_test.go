@@ -10,7 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/clusters"
-	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -20,7 +20,7 @@ func (s *server) confirmAll(c *clusters.Connection, cluster string) {
 	s.acknowledgeAll(c, cluster)
 	snap := s.snapshots.Build(s.store.Set(), intent.ClusterPath("acme", cluster))
 	c.Confirmed(snap.Summary().XDSHash(), snap.Revision)
-	if _, err := s.store.Propose(s.t.Context(), state.Command{Kind: state.Acknowledge, At: time.Now(), Acknowledgments: s.tracker.TakeAcknowledgments()}); err != nil {
+	if _, err := rules.Commit(s.t.Context(), s.store, rules.Command{Kind: rules.Acknowledge, At: time.Now(), Acknowledgments: s.tracker.TakeAcknowledgments()}); err != nil {
 		s.t.Fatal(err)
 	}
 }
@@ -238,15 +238,21 @@ func TestUnknownDeletion(t *testing.T) {
 	s.must(204, "DELETE", accessPath, "")
 	diff(t, "a cluster that has never reported", map[string]string{"acme/edge-1": "NeverSeen"}, s.states(accessPath))
 
-	// The history is not exact before a restore.
+	// The history stays exact after a restore in place.
 	s.visit("edge-1", "edge-2")
 	backup := s.must(200, "GET", "/v2/backup", "").body
 	s.must(201, "PUT", inboundsPath+"/more", strings.NewReplacer("basket\"}", "more\"}", "8080", "8081").Replace(inboundBody))
-	s.must(200, "POST", s.restorePath(), backup, "Content-Type: application/octet-stream")
+	s.must(200, "POST", s.restorePath()+"&confirm=true", backup, "Content-Type: application/octet-stream")
 	s.must(204, "DELETE", clientPath, "")
-	diff(t, "after a restore", map[string]string{"acme/edge-1": "Unknown", "acme/edge-2": "Unknown"}, s.states(clientPath))
+	diff(t, "after a restore", map[string]string{"acme/edge-1": "Disconnected", "acme/edge-2": "Disconnected"}, s.states(clientPath))
 	s.visit("edge-1", "edge-2")
 	diff(t, "when they have returned", map[string]string{}, s.states(clientPath))
+
+	// A new store doesn't know which revisions the clusters have.
+	other := start(t)
+	other.must(200, "POST", other.restorePath(), backup)
+	other.must(204, "DELETE", clientPath, "")
+	diff(t, "in a new store", map[string]string{"acme/edge-1": "Unknown", "acme/edge-2": "Unknown"}, other.states(clientPath))
 }
 
 // TestDeletionOfRolloutOnlyIntent aborts the rollout of a new intent, which the store never had.

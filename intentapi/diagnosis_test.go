@@ -11,7 +11,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/intentapi"
-	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/raftstore"
 )
 
@@ -32,7 +32,7 @@ func (s *server) reportFacts(cluster, text string) {
 	snap := s.snapshots.Build(s.store.Set(), intent.ClusterPath("acme", cluster))
 	s.tracker.RecordReport(snap.Cluster, snap.Summary().XDSHash(), snap.Revision, &intent.AgentReport{})
 	s.tracker.RecordFacts(snap.Cluster, fmt.Sprint(time.Now().UnixNano()), facts)
-	if _, err := s.store.Propose(s.t.Context(), state.Command{Kind: state.Acknowledge, At: time.Now(), Acknowledgments: s.tracker.TakeAcknowledgments()}); err != nil {
+	if _, err := rules.Commit(s.t.Context(), s.store, rules.Command{Kind: rules.Acknowledge, At: time.Now(), Acknowledgments: s.tracker.TakeAcknowledgments()}); err != nil {
 		s.t.Fatal(err)
 	}
 }

@@ -1,4 +1,4 @@
-// Package intentapi is the REST API. It validates writes and proposes them to the store, and it
+// Package intentapi is the REST API. It decodes writes and submits them to package pipeline, and it
 // serves the stored objects, the bundles of clusters, and their delivery status.
 //
 // Every request goes through package rest, which authenticates the caller, checks the
@@ -6,10 +6,8 @@
 // request to a response, and is in the file of its subject. Package codec turns bodies into
 // objects, and package response declares the bodies of responses.
 //
-// Every write of objects is committed in commit.go. update.go adds a read-modify-write loop for
-// writes that depend on the current object, and violations.go points errors into the request.
-// guard.go refuses a write that takes protection from pods, unless it is confirmed. grant.go refuses a tenant's
-// write that exceeds the grants of its project.
+// commit.go turns a request's query and headers into the options of a write, and violations.go points
+// errors into the request.
 //
 // Some resources of EMCO are parts of our objects, such as a label of a cluster. parts.go
 // has their handlers, and package emco their forms.
@@ -20,8 +18,8 @@
 //     (x-roles). Query parameters are checked against the description. The
 //     handler reads a body with r.ReadForm, which checks it.
 //  2. Add it to routes in routes.go. Declare the body of its response in api/response.
-//  3. If the handler writes, send an [state.Command] with r.commit or r.Propose: the
-//     store then checks the caller's roles, and the audit log gets the outcome. Any
+//  3. If the handler writes, call r.commit or r.Submit: the
+//     pipeline then checks the caller's roles, and the audit log gets the outcome. Any
 //     other write, such as a change of the members, must call r.AuthorizeLatest before
 //     and r.RecordOutcome after it.
 //  4. Run go test ./intentapi: it names whatever is still missing. With -update,

@@ -16,6 +16,7 @@ import (
 	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/intentapi/openapi"
 	"github.com/meshwright/meshwright/internal/manifest"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -135,7 +136,7 @@ func FuzzTransaction(f *testing.F) {
 			checkRefusal(t, err)
 			return
 		}
-		_, _, err = state.NewSet().Apply(state.Command{Kind: state.Transact, At: time.Unix(0, 0), Ops: ops})
+		_, _, err = rules.Apply(state.NewSet(), rules.Command{Kind: rules.Transact, At: time.Unix(0, 0), Ops: ops})
 		if err == nil {
 			return
 		}

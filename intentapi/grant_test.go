@@ -9,7 +9,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/intentapi"
-	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/raftstore"
 )
 
@@ -320,7 +320,7 @@ func TestTenantLeavesRetainedHost(t *testing.T) {
 	root, tenant := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("editor"))
 	root.must(200, "PUT", inboundPath, strings.Replace(inboundBody, `"port"`, `"globalName":"api.pay.example","port"`, 1))
 	confirmed := intent.Acknowledgment{Cluster: clustersPath + "/edge-2", Type: intent.BundleType, Version: "v1", Revision: root.store.Set().Revision(), At: time.Now()}
-	if _, err := root.store.Propose(t.Context(), state.Command{Kind: state.Acknowledge, At: time.Now(), Acknowledgments: []intent.Acknowledgment{confirmed}}); err != nil {
+	if _, err := rules.Commit(t.Context(), root.store, rules.Command{Kind: rules.Acknowledge, At: time.Now(), Acknowledgments: []intent.Acknowledgment{confirmed}}); err != nil {
 		t.Fatal(err)
 	}
 	tenant.must(200, "PUT", inboundPath, inboundBody)
@@ -341,7 +341,7 @@ func TestGrantsChangeDuringWrite(t *testing.T) {
 		if spec != nil {
 			op = intent.Op{Method: intent.Put, Path: path, Object: &intent.Object{Path: path, Metadata: intent.Metadata{Name: path.Name()}, Spec: spec}}
 		}
-		if _, err := store.Store.Propose(t.Context(), state.Command{Kind: state.Transact, At: time.Now(), Ops: []intent.Op{op}}); err != nil {
+		if _, err := rules.Commit(t.Context(), store.Store, rules.Command{Kind: rules.Transact, At: time.Now(), Ops: []intent.Op{op}}); err != nil {
 			t.Fatal(err)
 		}
 	}

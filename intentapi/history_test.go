@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/rules"
 )
 
 // clusterBody returns the body of edge-1 in a network.
@@ -18,7 +18,7 @@ func clusterBody(network string) string {
 // as writes to the store without the REST API, in the name of any identity.
 func (s *server) as(by string, ops ...intent.Op) {
 	s.t.Helper()
-	if _, err := s.store.Propose(s.t.Context(), state.Command{Kind: state.Transact, By: by, At: time.Now(), Ops: ops}); err != nil {
+	if _, err := rules.Commit(s.t.Context(), s.store, rules.Command{Kind: rules.Transact, By: by, At: time.Now(), Ops: ops}); err != nil {
 		s.t.Fatal(err)
 	}
 }

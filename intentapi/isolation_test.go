@@ -60,8 +60,8 @@ func TestIsolationNeedsGrants(t *testing.T) {
 // ztunnel would route to either of them.
 func TestPerClusterNamesShareNoAddress(t *testing.T) {
 	for vips, want := range map[string][]string{
-		"240.241.0.0/16": {"240.0.0.1", "240.0.0.2", "240.241.0.1", "240.241.0.2"},
-		"240.0.0.0/16":   {"240.0.0.1", "240.0.0.2", "240.1.0.1", "240.1.0.2"},
+		"240.241.0.0/16": {"240.0.217.148", "240.0.245.96", "240.241.217.148", "240.241.245.96"},
+		"240.0.0.0/16":   {"240.0.217.148", "240.0.245.96", "240.1.217.148", "240.1.245.96"},
 	} {
 		s := start(t, func(_ *intentapi.Config, c *raftstore.Config) { c.Settings.VIPv4 = netip.MustParsePrefix(vips) })
 		s.transact(200, "", chainClusters("dc", 9000, 1), chainClusters("shop", 0, 1), placeChainApps("shop", "dc"))

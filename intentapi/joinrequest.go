@@ -88,5 +88,5 @@ func (r *request) decide(decision func(intent.Path) ([]intent.Op, error)) (*rest
 	if err != nil {
 		return nil, err
 	}
-	return &rest.Response{Status: http.StatusNoContent, Warnings: done.warnings, Revision: done.Revision}, nil
+	return &rest.Response{Status: http.StatusNoContent, Warnings: done.Warnings, Revision: done.Revision}, nil
 }

@@ -12,8 +12,9 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/charts"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/intentapi/pipeline"
 	"github.com/meshwright/meshwright/internal/access"
-	"github.com/meshwright/meshwright/internal/conflict"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -176,26 +177,18 @@ func (r *request) respondWithToken(create func(*access.Authority) (*response.Joi
 	if err != nil {
 		return nil, err
 	}
-	answer.Warnings = append(answer.Warnings, done.warnings...)
+	answer.Warnings = append(answer.Warnings, done.Warnings...)
 	r.Gin.Header("Cache-Control", "no-store")
 	return &rest.Response{Status: http.StatusCreated, Body: answer, Revision: done.Revision}, nil
 }
 
-// commitLatest commits the operations that build derives from the latest r.Set. It starts again
-// when one of their conditions fails because of a concurrent write.
-func (r *request) commitLatest(build func() ([]intent.Op, error)) (done commitResult, err error) {
-	if err := r.Barrier(); err != nil {
-		return done, err
-	}
-	err = conflict.Retry(r.Store, func(set *state.Set) error {
+// commitLatest commits the operations that build derives from r.Set, which is the Set of each attempt.
+func (r *request) commitLatest(build func() ([]intent.Op, error)) (commitResult, error) {
+	return r.commit(func(set *state.Set) (rules.Command, error) {
 		r.Set = set
 		ops, err := build()
-		if err == nil {
-			done, err = r.commit(state.Command{Ops: ops})
-		}
-		return err
-	})
-	return done, err
+		return pipeline.Transaction(ops...), err
+	}, pipeline.Options{})
 }
 
 // agentAuthority returns the store's agent authority, or a new one with the operation that stores it.

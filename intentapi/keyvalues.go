@@ -10,6 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // postKeyValues sets the gateways of a cluster from EMCO's key-value pairs.
@@ -26,11 +27,7 @@ func postKeyValues(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := r.beginClaim(); err != nil {
-		return nil, err
-	}
-	r.isExempt = true
-	done, err := r.updateObject(p, []any{"kv-pairs", p, pairs}, func(old *intent.Object) (*intent.Object, error) {
+	done, err := r.updateObject(p, []any{"kv-pairs", p, pairs}, impliedConsent, func(_ *state.Set, old *intent.Object) (*intent.Object, error) {
 		return setKeyValues(p, old, pairs, fields)
 	})
 	if err != nil || !done.isStored() {

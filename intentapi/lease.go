@@ -10,7 +10,8 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
-	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/intentapi/pipeline"
+	"github.com/meshwright/meshwright/internal/rules"
 )
 
 const leaseTemplate = "/v2/leases/{lease}"
@@ -51,7 +52,7 @@ func putLease(r *request) (*rest.Response, error) {
 	if err := lease.Validate(); err != nil {
 		return nil, err
 	}
-	done, renewal, err := r.proposeLease(state.Acquire, lease)
+	done, renewal, err := r.submitLease(rules.Acquire, lease)
 	switch {
 	case err != nil:
 		return nil, err
@@ -72,16 +73,16 @@ func deleteLease(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	done, _, err := r.proposeLease(state.Release, intent.Lease{Name: p.Name()})
+	done, _, err := r.submitLease(rules.Release, intent.Lease{Name: p.Name()})
 	if err != nil {
 		return nil, err
 	}
 	return &rest.Response{Status: http.StatusNoContent, Revision: done.Revision}, nil
 }
 
-// proposeLease proposes to acquire or release a lease. ByToken says that the request
+// submitLease acquires or releases a lease. ByToken says that the request
 // names the lease's token.
-func (r *request) proposeLease(kind state.CommandKind, lease intent.Lease) (done state.Result, byToken bool, err error) {
+func (r *request) submitLease(kind rules.CommandKind, lease intent.Lease) (done *pipeline.Result, byToken bool, err error) {
 	if tags := r.Gin.Request.Header.Values("If-Match"); len(tags) > 0 {
 		if lease.Token = parseLeaseToken(strings.Trim(tags[0], `"`)); lease.Token == 0 {
 			return done, true, problem.New(http.StatusBadRequest, "If-Match: must be the lease's token, which is its ETag")
@@ -91,25 +92,8 @@ func (r *request) proposeLease(kind state.CommandKind, lease intent.Lease) (done
 	if err != nil {
 		return done, false, err
 	}
-	command := state.Command{Kind: kind, ID: key, Lease: &lease}
-	r.SetAuthor(&command)
-	done, err = r.Propose(command)
+	done, err = r.Submit(r.writes, pipeline.Fixed(rules.Command{Kind: kind, Lease: &lease}), pipeline.Options{IdempotencyKey: key})
 	return done, lease.Token != 0, err
-}
-
-// addLease makes a command depend on the lease in the request's header.
-func (r *request) addLease(command *state.Command) error {
-	given := r.Gin.Request.Header.Values(leaseHeader)
-	if len(given) == 0 {
-		return nil
-	}
-	name, digits, _ := strings.Cut(strings.Join(given, ","), "=") // several headers give an invalid token
-	token := parseLeaseToken(digits)
-	if token == 0 || field.CheckName(name) != "" {
-		return problem.New(http.StatusBadRequest, leaseHeader+": must be the name of a lease and its token, as in deploy=42")
-	}
-	command.Lease = &intent.Lease{Name: name, Token: token}
-	return nil
 }
 
 // parseLeaseToken returns 0 for an invalid token.
@@ -119,4 +103,18 @@ func parseLeaseToken(digits string) intent.Revision {
 		return 0
 	}
 	return intent.Revision(n)
+}
+
+// readLease returns the lease that the request's header makes a write depend on, or nil.
+func (r *request) readLease() (*intent.Lease, error) {
+	given := r.Gin.Request.Header.Values(leaseHeader)
+	if len(given) == 0 {
+		return nil, nil
+	}
+	name, digits, _ := strings.Cut(strings.Join(given, ","), "=") // several headers give an invalid token
+	token := parseLeaseToken(digits)
+	if token == 0 || field.CheckName(name) != "" {
+		return nil, problem.New(http.StatusBadRequest, leaseHeader+": must be the name of a lease and its token, as in deploy=42")
+	}
+	return &intent.Lease{Name: name, Token: token}, nil
 }

@@ -38,7 +38,7 @@ func inviteMember(r *request) (*rest.Response, error) {
 		return nil, err
 	}
 	member, err := r.Members.InviteMember(r.Context, body["address"].(string))
-	if err = r.RecordOutcome(nil, 0, err); err != nil {
+	if err = r.RecordOutcome(0, err); err != nil {
 		return nil, err
 	}
 	return &rest.Response{Status: http.StatusCreated, Body: member, Location: "/v2/members"}, nil
@@ -55,7 +55,7 @@ func (r *request) changeMember(change func(ctx context.Context, id string) error
 	if err := r.AuthorizeLatest(); err != nil {
 		return nil, err
 	}
-	if err := r.RecordOutcome(nil, 0, change(r.Context, r.Gin.Param("member"))); err != nil {
+	if err := r.RecordOutcome(0, change(r.Context, r.Gin.Param("member"))); err != nil {
 		return nil, err
 	}
 	return &rest.Response{Status: http.StatusNoContent}, nil

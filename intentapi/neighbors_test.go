@@ -152,5 +152,5 @@ func TestVerdictOutlastsOtherTenants(t *testing.T) {
 	n.games.put(200, mainGroup("games"), "", `"namespace":"games","placements":[{"app":"web","clusters":[`+onEdge1+`]}]`)
 	stale.Store(before)
 	n.bank.put(201, intentOf("bank", "inbound-intents/pay"), "", serviceSpec("pay", httpPort, ""))
-	n.games.put(409, intentOf("games", "inbound-intents/pay"), "", serviceSpec("pay", httpPort, ""))
+	n.games.put(503, intentOf("games", "inbound-intents/pay"), "", serviceSpec("pay", httpPort, ""))
 }

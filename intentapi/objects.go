@@ -88,12 +88,11 @@ func deleteObject(r *request) (*rest.Response, error) {
 	if op.Cascade, err = r.BoolParameter("cascade"); err != nil {
 		return nil, err
 	}
-	r.isExempt = true
 	done, err := r.commitOperation(op)
 	if err != nil || !done.isStored() {
 		return done.pendingResponse(), err
 	}
-	return &rest.Response{Status: http.StatusNoContent, Warnings: done.warnings, Revision: done.Revision}, nil
+	return &rest.Response{Status: http.StatusNoContent, Warnings: done.Warnings, Revision: done.Revision}, nil
 }
 
 func (r *request) writeObject(method intent.Method, p intent.Path, isCollection bool) (*rest.Response, error) {
@@ -141,7 +140,7 @@ func objectResponse(done commitResult) (*rest.Response, error) {
 		return nil, problem.New(http.StatusGone, "this write was already carried out, at revision "+done.Revision.String()+", and the object has been deleted since")
 	}
 	body := objectBody(o)
-	body.Warnings = done.warnings
+	body.Warnings = done.Warnings
 	resp := &rest.Response{
 		Status: http.StatusOK, Body: body,
 		ETag: o.Metadata.ResourceVersion, Revision: done.Revision,

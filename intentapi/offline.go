@@ -47,8 +47,12 @@ func (o *Offline) Reset() { o.store.set.Store(state.NewSet()) }
 // memoryStore is a store without a log and without other members.
 type memoryStore struct{ set atomic.Pointer[state.Set] }
 
-func (m *memoryStore) Propose(_ context.Context, c state.Command) (state.Result, error) {
-	next, result, err := m.Set().Apply(c)
+func (m *memoryStore) Update(_ context.Context, _ state.Priority, decide state.DecideFunc) (state.Result, error) {
+	outcome, err := decide(m.Set())
+	if err != nil || outcome == nil {
+		return state.Result{}, err
+	}
+	next, result, err := m.Set().Apply(outcome, outcome.At)
 	m.set.Store(next)
 	return result, err
 }

@@ -85,8 +85,7 @@ func TestOverridingWrite(t *testing.T) {
 	if len(preview.Objects) != 1 || !strings.Contains(encode(t, preview.Objects[0].Before), "/admin/*") || len(preview.Clusters) != 1 {
 		t.Errorf("the dry run should show that one cluster loses /admin/*: %s", encode(t, preview))
 	}
-	s.must(409, "POST", "/v2/transactions"+serverFirst, reverted)
-	s.must(200, "POST", "/v2/transactions", reverted)
+	s.must(200, "POST", "/v2/transactions"+serverFirst, reverted) // a revert needs no waves
 	diff(t, "rollout", "Paused canary guest", s.outline(rollout))
 	diff(t, "the bundle of the later wave", second, s.bundles("")[1])
 	if strings.Contains(s.must(200, "GET", edge1+"/bundle", "").body, "/admin/*") {

@@ -179,13 +179,13 @@ func writePart(r *request) (*rest.Response, error) {
 		return done.pendingResponse(), err
 	}
 	if r.Route.Method == http.MethodDelete {
-		return &rest.Response{Status: http.StatusNoContent, Warnings: done.warnings, Revision: done.Revision}, nil
+		return &rest.Response{Status: http.StatusNoContent, Warnings: done.Warnings, Revision: done.Revision}, nil
 	}
 	resp, err := objectResponse(done)
 	if err != nil {
 		return nil, err
 	}
-	resp.Status, resp.Body = http.StatusOK, findPart(r.Store.Set(), done.Objects[0], u.part, done.warnings)
+	resp.Status, resp.Body = http.StatusOK, findPart(r.Store.Set(), done.Objects[0], u.part, done.Warnings)
 	if isNew {
 		resp.Status, resp.Location = http.StatusCreated, string(p)
 		if r.Route.Method == http.MethodPost {
@@ -198,15 +198,14 @@ func writePart(r *request) (*rest.Response, error) {
 // commitUpdate commits an update. IsNew reports whether the object did not have the part.
 func (r *request) commitUpdate(u *update, content []any) (done commitResult, isNew bool, err error) {
 	var warnings []string
-	r.isExempt = true
-	done, err = r.updateObject(u.part.Owner, content, func(old *intent.Object) (*intent.Object, error) {
+	done, err = r.updateObject(u.part.Owner, content, impliedConsent, func(set *state.Set, old *intent.Object) (*intent.Object, error) {
 		isNew = removePart(old, u.part) == nil
 		var next *intent.Object
 		var err error
-		next, warnings, err = u.next(old, r.Set)
+		next, warnings, err = u.next(old, set)
 		return next, err
 	})
-	done.warnings = append(done.warnings, warnings...)
+	done.Warnings = append(done.Warnings, warnings...)
 	return done, isNew, err
 }
 

@@ -5,7 +5,9 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/intentapi/pipeline"
 	"github.com/meshwright/meshwright/internal/manifest"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // patchObject applies a JSON merge patch to an existing object.
@@ -19,7 +21,7 @@ func patchObject(r *request) (*rest.Response, error) {
 		return nil, err
 	}
 	codec.RestoreKey(r.Set, p, patch)
-	done, err := r.updateObject(p, []any{"patch", p, patch}, func(old *intent.Object) (*intent.Object, error) {
+	done, err := r.updateObject(p, []any{"patch", p, patch}, pipeline.Consent{}, func(_ *state.Set, old *intent.Object) (*intent.Object, error) {
 		if old == nil {
 			return nil, objectNotFound(p)
 		}

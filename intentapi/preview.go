@@ -5,6 +5,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/intentapi/pipeline"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/traffic"
@@ -30,4 +31,19 @@ func (r *request) previewChanges(old, next *state.Set, changes []state.Change, c
 		}
 	}
 	return out, nil
+}
+
+// previewWrite returns the response to a dry run.
+func (r *request) previewWrite(result *pipeline.Result) (*response.Preview, error) {
+	d := result.Diff
+	preview, err := r.previewChanges(d.Old, d.New, d.Changes, r.CanSee)
+	if err != nil {
+		return nil, err
+	}
+	preview.NeedsConfirmation = result.Losses
+	if plan := result.Command.Rollout; plan != nil {
+		preview.Steps, _ = groupSteps(d.Old, plan.Steps, nil, &preview.ClusterGroups)
+	}
+	r.compareWithRollouts(preview, d, result.Command.Ops)
+	return preview, nil
 }

@@ -9,24 +9,20 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/intentapi/pipeline"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/admission"
 )
 
-// quarantineCluster shuts a cluster out. It passes by [request.commit], because no validation, confirmation or
-// limit may delay it.
+// quarantineCluster shuts a cluster out. No validation, confirmation or other write delays it.
 func quarantineCluster(r *request) (*rest.Response, error) {
 	cluster, err := r.Path()
 	if err != nil {
 		return nil, err
 	}
-	command := state.Command{Kind: state.Quarantine, Quarantine: &state.QuarantineChange{Cluster: cluster}}
-	r.SetAuthor(&command)
-	done, err := r.Propose(command)
+	command := rules.Command{Kind: rules.Quarantine, Quarantine: &rules.QuarantineChange{Cluster: cluster}}
+	done, err := r.Submit(r.writes, pipeline.Fixed(command), pipeline.Options{IsUrgent: true})
 	if err != nil {
-		return nil, err
-	}
-	if err := r.WaitUntil(r.Store.Changed, func() bool { return r.Store.Set().Revision() >= done.Revision }); err != nil {
 		return nil, err
 	}
 	set := r.Store.Set()
@@ -42,7 +38,7 @@ func quarantineCluster(r *request) (*rest.Response, error) {
 	if answer.HasAllKeys = isRegistration && !isImported(set, record, since); !answer.HasAllKeys {
 		answer.Warnings = append(answer.Warnings, fmt.Sprintf("the list of keys may be incomplete, because the history has the cluster's configuration only from revision %s on: also replace the keys of services that ran there earlier", since))
 	}
-	answer.Warnings = append(answer.Warnings, r.successorWarnings()...)
+	answer.Warnings = append(answer.Warnings, done.Warnings...)
 	return &rest.Response{Status: http.StatusOK, Body: answer, Revision: done.Revision}, nil
 }
 
@@ -52,35 +48,20 @@ func releaseCluster(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := r.catchUp(); err != nil {
-		return nil, err
-	}
-	command := state.Command{Kind: state.Quarantine, Quarantine: &state.QuarantineChange{Cluster: cluster, IsRelease: true}}
-	r.SetAuthor(&command)
-	next, trial, err := r.Set.Apply(command)
+	command := rules.Command{Kind: rules.Quarantine, Quarantine: &rules.QuarantineChange{Cluster: cluster, IsRelease: true}}
+	done, err := r.Submit(r.writes, func(set *state.Set) (rules.Command, error) {
+		if record := set.Get(cluster); record != nil && !record.IsQuarantined() {
+			return command, intent.Errorf(intent.NotFound, "the cluster %s is not quarantined", cluster.ClusterName())
+		}
+		return command, nil
+	}, pipeline.Options{})
 	if err != nil {
 		return nil, err
 	}
-	if len(trial.Changes) == 0 {
-		return nil, intent.Errorf(intent.NotFound, "the cluster %s is not quarantined", cluster.ClusterName())
-	}
-	valid, err := admission.ValidateChanges(r.Context, r.Set, next, trial.Changes, r.CanRead)
-	if err != nil {
-		return nil, err
-	}
-	warnings, err := valid.Warnings(r.Context)
-	if err != nil {
-		return nil, err
-	}
-	done, err := r.Propose(command)
-	if err != nil {
-		return nil, err
-	}
-	answer := response.Release{Cluster: cluster.ClusterName(), Warnings: warnings}
-	for _, o := range bindingsOfCluster(next, cluster) {
+	answer := response.Release{Cluster: cluster.ClusterName(), Warnings: append([]string{}, done.Warnings...)}
+	for _, o := range bindingsOfCluster(done.Diff.New, cluster) {
 		answer.Warnings = append(answer.Warnings, fmt.Sprintf("the role binding %s counts again: delete it if its subjects' credentials were stolen", o.Path.Name()))
 	}
-	answer.Warnings = append(answer.Warnings, r.successorWarnings()...)
 	return &rest.Response{Status: http.StatusOK, Body: answer, Revision: done.Revision}, nil
 }
 

@@ -134,8 +134,8 @@ func TestOnlyReleaseEndsQuarantine(t *testing.T) {
 		{"a rollback", 200, "POST", edge1 + "/rollback", `{"resourceVersion":` + first.header.Get("ETag") + `}`},
 		{"another trust domain", 409, "PUT", edge1 + "?confirm=true", moved},
 		{"a deletion", 409, "POST", "/v2/transactions?confirm=true", tx(op("DELETE", groupPath, `,"cascade":true`), op("DELETE", edge1))},
-		{"an earlier backup", 200, "POST", s.restorePath(), earlier},
-		{"a backup with another trust domain", 200, "POST", s.restorePath(), withOtherDomain},
+		{"an earlier backup", 200, "POST", s.restorePath() + "&confirm=true", earlier},
+		{"a backup with another trust domain", 200, "POST", s.restorePath() + "&confirm=true", withOtherDomain},
 		{"a backup without it", 200, "POST", s.restorePath() + "&confirm=true", withoutCluster},
 	} {
 		s.must(write.status, write.method, write.path, write.body)
@@ -144,7 +144,10 @@ func TestOnlyReleaseEndsQuarantine(t *testing.T) {
 	}
 	s.must(200, "DELETE", quarantineOfEdge1, "")
 	s.must(200, "POST", s.restorePath()+"&confirm=true", quarantined)
-	s.must(409, "GET", edge1+"/bundle", "")
+	s.must(200, "GET", edge1+"/bundle", "") // a restore in place doesn't undo a release either
+	restored := start(t)
+	restored.must(200, "POST", restored.restorePath(), quarantined)
+	restored.must(409, "GET", edge1+"/bundle", "")
 
 	other, document := start(t), exported.member(t, "documents").([]any)[0].(map[string]any)
 	body := encode(t, map[string]any{"metadata": document["metadata"], "spec": document["spec"]})
@@ -186,7 +189,7 @@ func TestQuarantineListsKeys(t *testing.T) {
 	write(200, "?confirm=true")
 	diff(t, "the keys after a replacement", byFingerprint(replaced, left, staged), byFingerprint(s.quarantine().Keys...))
 
-	s.must(200, "POST", s.restorePath(), backup)
+	s.must(200, "POST", s.restorePath()+"&confirm=true", backup)
 	diff(t, "the warnings after a restore", []string{sharedDomainWarning, meshCAWarning, "the list of keys may be incomplete, because the history has the " +
 		"cluster's configuration only from revision " + s.currentRevision() + " on: also replace the keys of services that ran there earlier"}, s.quarantine().Warnings)
 }

@@ -15,11 +15,6 @@ import (
 type request struct {
 	*rest.Request
 	*API
-	isExempt bool // the write needs no confirmation, see guard.go
-	isClaim  bool // the write is an installer's, see claim.go
-	isAlone  bool // see [request.commitAlone]
-
-	children childLists // of a transaction
 }
 
 // handler answers one request. Its error becomes a problem.

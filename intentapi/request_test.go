@@ -17,7 +17,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/intentapi"
-	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/raftstore"
 )
 
@@ -76,7 +76,7 @@ func TestSecrets(t *testing.T) {
 	out := intent.Object{Path: outboundPath, Metadata: intent.Metadata{Name: "pay"}, Spec: &intent.OutboundSpec{
 		App: "basket", ExternalServiceName: "pay.example.com", Port: 443, Protocol: "TLS", TLS: &intent.OutboundTLS{ClientPrivateKey: key},
 	}}
-	_, err := s.store.Propose(t.Context(), state.Command{Kind: state.Transact, At: time.Now(), Ops: []intent.Op{
+	_, err := rules.Commit(t.Context(), s.store, rules.Command{Kind: rules.Transact, At: time.Now(), Ops: []intent.Op{
 		{Method: intent.Put, Path: inboundPath, Object: &in}, {Method: intent.Create, Path: outboundPath, Object: &out},
 	}})
 	if err != nil {

@@ -9,7 +9,9 @@ import (
 	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/intentapi/pipeline"
 	"github.com/meshwright/meshwright/internal/manifest"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -77,7 +79,7 @@ func restoreIntent(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := r.catchUp(); err != nil { // objects that this node has not seen yet would stay
+	if err := r.catchUp(); err != nil { // the revision may be from another node
 		return nil, err
 	}
 	body, err := r.ReadForm("IntentRestore")
@@ -91,18 +93,18 @@ func restoreIntent(r *request) (*rest.Response, error) {
 	if earlier.Get(top) == nil {
 		return nil, intent.Errorf(intent.NotFound, "the %s did not exist at revision %s: see its history", top.Kind().Noun(), earlier.Revision())
 	}
-	command, err := r.newUpdateCommand([]any{"restore", top, body})
+	options, err := r.updateOptions([]any{"restore", top, body})
 	if err != nil {
 		return nil, err
 	}
-	if command.Ops, err = r.restoreOperations(earlier, top); err != nil {
-		return nil, err
-	}
-	done, err := r.commit(command)
+	done, err := r.commit(func(set *state.Set) (rules.Command, error) {
+		ops, err := restoreOperations(set, earlier, top)
+		return pipeline.Transaction(ops...), err
+	}, options)
 	if err != nil || !done.isStored() {
 		return done.pendingResponse(), locateViolations(err, "")
 	}
-	out := response.Transaction{Revision: done.Revision, Results: []response.OperationResult{}, Warnings: done.warnings}
+	out := response.Transaction{Revision: done.Revision, Results: []response.OperationResult{}, Warnings: done.Warnings}
 	for _, c := range done.Changes {
 		if c.Path.IsWithin(top) {
 			out.Results = append(out.Results, response.OperationResult{Path: c.Path, Effect: c.Effect(), Object: objectBody(c.New)})
@@ -112,14 +114,14 @@ func restoreIntent(r *request) (*rest.Response, error) {
 }
 
 // restoreOperations returns the operations that restore an intent, if they are legal.
-func (r *request) restoreOperations(earlier *state.Set, top intent.Path) ([]intent.Op, error) {
-	for _, o := range r.rolloutsWithin(top) {
+func restoreOperations(set, earlier *state.Set, top intent.Path) ([]intent.Op, error) {
+	for _, o := range rolloutsWithin(set, top) {
 		if o.Spec.(*intent.RolloutSpec).Progress.Phase != waves.RollingBack {
 			return nil, intent.Errorf(intent.Conflict, "rollout %s would change the %s again: abort it first", o.Path.Name(), top.Kind().Noun())
 		}
 	}
 	// An inbound into which the store writes a limit is not restored with its client.
-	ops := slices.DeleteFunc(r.Set.OpsToRestore(earlier, top), func(op intent.Op) bool { return !op.Path.IsWithin(top) })
+	ops := slices.DeleteFunc(rules.OpsToRestore(set, earlier, top), func(op intent.Op) bool { return !op.Path.IsWithin(top) })
 	for _, op := range ops {
 		if op.Object == nil {
 			continue

@@ -1,7 +1,6 @@
 package intentapi_test
 
 import (
-	"errors"
 	"fmt"
 	"log/slog"
 	"math"
@@ -9,13 +8,13 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/clusters/rollout"
-	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/internal/testing/background"
 	"github.com/meshwright/meshwright/internal/testing/wait"
+	"github.com/meshwright/meshwright/raftstore"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -102,7 +101,7 @@ func TestTenantCannotEndTheRolloutOfAnother(t *testing.T) {
 	const next = `,"globalName":"next.shared.example"`
 	rollout = bank.rollOut(putService("bank", "next", next)...)
 	root.must(200, "POST", "/v2/transactions?confirm=true", tx(putService("shop", "secret", next)...))
-	diff(t, "after a write of an admin", "the write of revision "+root.currentRevision()+" contradicts it: its change is no longer valid, and a dry run shows why", bank.rollout(rollout).Reason)
+	diff(t, "after a write of an admin", "a later write contradicts it: its change is no longer valid, and a dry run shows why", bank.rollout(rollout).Reason)
 }
 
 func TestRolloutEndsWithTheRoleOfItsAuthor(t *testing.T) {
@@ -144,20 +143,21 @@ func TestRolloutEndsWithTheRoleOfItsAuthor(t *testing.T) {
 }
 
 func TestRolloutEndsWithTheGrantsOfItsProject(t *testing.T) {
-	s, issuer := startWithAccess(t)
+	store := &faultyStore{}
+	s, issuer := startWithAccess(t, func(c *intentapi.Config, _ *raftstore.Config) { store.Store, c.Store = c.Store, store })
 	root, shop := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("editor"))
 	const name = `,"globalName":"api.shop.example"`
 	paused, granted := shop.rollOut(putService("shop", "paused", name)...), shop.rollOut(putService("shop", "granted", "")...)
 	waiting, ofAdmin := shop.rollOut(putService("shop", "waiting", `,"globalName":"b.shop.example"`)...), root.rollOut(putService("shop", "admin", `,"globalName":"c.shop.example"`)...)
 	shop.must(200, "POST", paused+"/pause", "")
-	checked := s.store.Set().Revision()
-	root.grant("shop", `"namespaces":["shop"]`)
 
-	// A former leader has decided to go on before the grant was taken away.
-	late := state.Command{Kind: state.ControlRollout, GrantsAt: &checked, Control: &state.RolloutControl{Rollout: intent.Path(waiting), Action: waves.Promote}}
-	if _, err := s.store.Propose(t.Context(), late); !errors.Is(err, state.ErrOutdated) {
-		t.Errorf("a decision from before the change of the project: %v", err)
+	// The grant is taken away while a promotion is on its way to the log.
+	store.beforePropose = func() {
+		store.beforePropose = nil
+		root.grant("shop", `"namespaces":["shop"]`)
 	}
+	root.must(409, "POST", waiting+"/promote", "")
+
 	reason := "its author is no longer granted the change: " + groupOf("shop", "paused") + "/traffic-group-intents/t/inbound-intents/in: the inbound intent needs more than project shop is granted: " +
 		`/spec/globalName needs the host "api.shop.example": an admin must add it to spec.hostSuffixes of /v2/projects/shop`
 	diff(t, "resume", "rollout "+path.Base(paused)+" can only be rolled back, because "+reason, root.must(409, "POST", paused+"/resume", "").member(t, "detail"))

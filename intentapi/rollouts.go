@@ -17,9 +17,10 @@ import (
 	"github.com/meshwright/meshwright/clusters/rollout"
 	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/intentapi/pipeline"
 	"github.com/meshwright/meshwright/internal/manifest"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/grant"
 )
 
 // describeRollout returns a rollout as clients see it. states are those of its clusters, or nil.
@@ -121,58 +122,6 @@ func (r *request) readStrategy() (*waves.Strategy, error) {
 	return &s, nil
 }
 
-// planRollout makes a rollout of a command if the request asks for one. next and done are the
-// outcome of the command as a plain write.
-func (r *request) planRollout(command *state.Command, next *state.Set, done *commitResult) error {
-	strategy, err := r.readStrategy()
-	if err != nil || done.Repeated {
-		return err
-	}
-	overlaps := r.Set.Overlaps(command.Ops)
-	done.warnings = append(done.warnings, describeOverlaps(overlaps, command.Ops, done.Changes)...)
-	if strategy == nil {
-		return nil
-	}
-	if command.Confined && strategy.Metric != nil {
-		if err := grant.CheckMetricQuery(r.Set, command.Ops, strategy.Metric.Query); err != nil {
-			return err
-		}
-	}
-	for _, o := range overlaps {
-		if err := o.Conflict(); err != nil {
-			return err
-		}
-	}
-	steps, warnings, err := rollout.Plan(r.Context, r.Set, next, done.Changes, strategy)
-	if err != nil {
-		return err
-	}
-	if len(steps) == 0 {
-		if len(overlaps) > 0 {
-			return nil
-		}
-		if slices.ContainsFunc(done.Changes, isSuperseded) {
-			return intent.Errorf(intent.Conflict, "another rollout changes the same objects: wait for it to end, or abort it")
-		}
-		done.warnings = append(done.warnings, "no cluster's objects change, so the write needs no rollout")
-		return nil
-	}
-	done.warnings = append(done.warnings, warnings...)
-	command.Rollout = &state.RolloutPlan{Strategy: *strategy, Steps: steps}
-	_, _, err = r.Set.Apply(*command) // a dry run is refused like the write
-	return err
-}
-
-// startedRollout returns the rollout that a command has started, or nil.
-func (r *request) startedRollout(done state.Result) *response.Rollout {
-	hasChanges := slices.ContainsFunc(done.Effects, func(e intent.Effect) bool { return e != intent.Unchanged })
-	set := r.Store.Set()
-	if o := set.Get(intent.RolloutPath(done.Revision)); o != nil && hasChanges { // else the revision is that of another command
-		return describeRollout(set, o, nil)
-	}
-	return nil
-}
-
 // canReadRollout reports whether the caller may read all objects that a rollout changes.
 func (r *request) canReadRollout(o *intent.Object) bool {
 	return !slices.ContainsFunc(o.Spec.(*intent.RolloutSpec).Ops, func(op intent.Op) bool { return !r.CanRead(op.Path) })
@@ -189,17 +138,6 @@ func (r *request) canAudit(e *state.HistoryEntry) bool {
 	}
 	o := cmp.Or(e.Before, r.Set.Get(e.Path))
 	return o != nil && r.canReadRollout(o) || r.Caller.HasRole(r.Set, intent.EditAllProjects)
-}
-
-// rolloutsWithin returns the active rollouts that change an object or anything below it.
-func (r *request) rolloutsWithin(p intent.Path) []*intent.Object {
-	if p == p.Project() {
-		return slices.DeleteFunc(r.Set.ActiveRollouts(), func(o *intent.Object) bool { return !o.Spec.(*intent.RolloutSpec).HasProject(p) })
-	}
-	return slices.DeleteFunc(r.Set.RolloutsAt(p), func(o *intent.Object) bool {
-		spec := o.Spec.(*intent.RolloutSpec)
-		return !spec.Writes(p) && !slices.ContainsFunc(spec.Ops, func(op intent.Op) bool { return op.Path.IsWithin(p) })
-	})
 }
 
 // listRollouts returns the rollouts that the caller may read, the newest first.
@@ -262,20 +200,16 @@ func controlRollout(action waves.Action) handler {
 		if r.AuthorizeOps(ops) != nil {
 			return nil, intent.Errorf(intent.Forbidden, "%s may not write all objects that the rollout changes", r.Caller.Name)
 		}
-		command := state.Command{Kind: state.ControlRollout, Control: &state.RolloutControl{Rollout: o.Path, Action: action}}
+		command := rules.Command{Kind: rules.ControlRollout, Control: &rules.RolloutControl{Rollout: o.Path, Action: action}}
 		if command.Control.IfMatch, _, err = r.readConditions(); err != nil {
 			return nil, err
 		}
-		if command.ID, err = r.IdempotencyKey(); err != nil {
+		key, err := r.IdempotencyKey()
+		if err != nil {
 			return nil, err
 		}
-		if rollout.NeedsGrants(o.Spec.(*intent.RolloutSpec), action) {
-			if command.GrantsAt, err = r.checkRolloutGrants(o.Path, action); err != nil {
-				return nil, err
-			}
-		}
-		r.SetAuthor(&command)
-		if _, err := r.Propose(command); err != nil {
+		done, err := r.Submit(r.writes, pipeline.Fixed(command), pipeline.Options{IdempotencyKey: key})
+		if err != nil {
 			return nil, err
 		}
 		r.Set = r.Store.Set()
@@ -283,24 +217,18 @@ func controlRollout(action waves.Action) handler {
 		if err != nil {
 			return nil, err
 		}
-		resp.Warnings = r.successorWarnings()
+		resp.Warnings = done.Warnings
 		return resp, nil
 	}
 }
 
-// checkRolloutGrants refuses an action that would go on with a change that its author could no longer make,
-// whoever asks for it. It returns the revision of the check, or nil if the action needs none.
-func (r *request) checkRolloutGrants(p intent.Path, action waves.Action) (*intent.Revision, error) {
-	if err := r.Barrier(); err != nil { // an admin may have written the project to another node just before
-		return nil, err
+// rolloutsWithin returns the active rollouts that change an object or anything below it.
+func rolloutsWithin(set *state.Set, p intent.Path) []*intent.Object {
+	if p == p.Project() {
+		return slices.DeleteFunc(set.ActiveRollouts(), func(o *intent.Object) bool { return !o.Spec.(*intent.RolloutSpec).HasProject(p) })
 	}
-	set := r.Store.Set()
-	o := set.Get(p)
-	if o == nil || !rollout.NeedsGrants(o.Spec.(*intent.RolloutSpec), action) {
-		return nil, nil
-	}
-	if reason := rollout.LostGrant(r.Context, set, o); reason != "" {
-		return nil, cmp.Or[error](r.Context.Err(), intent.Errorf(intent.Conflict, "rollout %s can only be rolled back, because %s", p.Name(), reason))
-	}
-	return new(set.Revision()), nil
+	return slices.DeleteFunc(set.RolloutsAt(p), func(o *intent.Object) bool {
+		spec := o.Spec.(*intent.RolloutSpec)
+		return !spec.Writes(p) && !slices.ContainsFunc(spec.Ops, func(op intent.Op) bool { return op.Path.IsWithin(p) })
+	})
 }

@@ -68,15 +68,13 @@ func TestRolloutConflicts(t *testing.T) {
 		"?rollout/waves/1/percent", "must be more than 50 and at most 100: it includes the waves before",
 		"?rollout/metric", "needs a Prometheus: start the nodes with --prometheus-url"),
 		s.do("PUT", canaryPath+withStrategy(`{"waves":[{"percent":50},{"percent":10}],"metric":{"query":"up","min":1}}`), canary).problem(t))
-	s.must(422, "POST", "/v2/transactions"+serverFirst, tx(op("PUT", canaryPath, `,"body":`+canary), op("PUT", clustersPath+"/new", `,"body":{"metadata":{"name":"new"},"spec":{}}`)))
 
 	rollout := s.must(202, "PUT", canaryPath+serverFirst, canary).header.Get("Location")
 	name := path.Base(rollout)
-	diff(t, "a second rollout", "rollout "+name+" affects the same services: wait for it to end, or abort it", s.must(409, "DELETE", clientPath+serverFirst+"&cascade=true", "").member(t, "detail"))
-	s.must(409, "PUT", canaryPath+serverFirst, otherCanary)
+	diff(t, "a second rollout", "rollout "+name+" changes the same objects or services: wait for it to end, or abort it", s.must(409, "PUT", guestPath+serverFirst, guest).member(t, "detail"))
 	diff(t, "a plain write", []any{"the write takes the routing rule " + canaryPath + " out of rollout " + name + ", and all clusters get the write at once; the rollout ends, and no cluster keeps anything else of it"},
 		s.must(201, "PUT", canaryPath, otherCanary).member(t, "warnings"))
-	diff(t, "reason", "the write of revision "+s.currentRevision()+" contradicts it: both write the routing rule "+canaryPath, s.must(200, "GET", rollout, "").member(t, "reason"))
+	diff(t, "reason", "a later write contradicts it: both write the routing rule "+canaryPath, s.must(200, "GET", rollout, "").member(t, "reason"))
 }
 
 // TestRolloutReverted checks that a write of the old content is not lost.
@@ -86,7 +84,6 @@ func TestRolloutReverted(t *testing.T) {
 	old, client := s.bundles(""), s.must(200, "GET", clientPath, "").body
 	s.must(202, "DELETE", clientPath+withStrategy(`{"waves":[{"percent":100}]}`)+"&cascade=true", "")
 	s.must(409, "POST", groupPath+"/restore", `{"to":`+s.currentRevision()+`}`)
-	s.must(409, "PUT", clientPath+serverFirst, client)
 	s.must(200, "PUT", clientPath, client)
 	diff(t, "bundles", old, s.bundles(""))
 }

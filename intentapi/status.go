@@ -117,7 +117,7 @@ func (r *request) intentStatus(p intent.Path, since intent.Revision) (*response.
 	}
 	out := &response.IntentStatus{Path: p, Revision: r.Set.Revision(), Warnings: delivery.ReadableProblems(warnings, r.CanRead)}
 	out.Warnings = append(out.Warnings, delivery.ReadableProblems(r.Delivery.RetentionWarnings(r.Context, r.Set, p), r.CanRead)...)
-	for _, o := range r.rolloutsWithin(p) {
+	for _, o := range rolloutsWithin(r.Set, p) {
 		out.Warnings = append(out.Warnings, response.IntentProblem{Intent: p, Message: "rollout " + o.Path.Name() + " changes it: the configuration of some clusters differs from the stored one"})
 	}
 	out.Clusters, out.ClusterGroups, out.SilentMembers = r.Delivery.Intent(r.Context, r.Set, p, 0, since, r.CanRead)

@@ -13,7 +13,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/intentapi"
-	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/raftstore"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -224,7 +224,7 @@ func TestAgentReports(t *testing.T) {
 	report := func(revision intent.Revision, r intent.AgentReport) {
 		t.Helper()
 		at = at.Add(time.Second)
-		if _, err := s.store.Propose(t.Context(), state.Command{Kind: state.Acknowledge, At: at, Acknowledgments: []intent.Acknowledgment{
+		if _, err := rules.Commit(t.Context(), s.store, rules.Command{Kind: rules.Acknowledge, At: at, Acknowledgments: []intent.Acknowledgment{
 			{Cluster: path, Type: intent.AgentType, Revision: revision, At: at, Agent: &r},
 		}}); err != nil {
 			t.Fatal(err)
@@ -282,7 +282,7 @@ func TestUnusedObjectsOfOthers(t *testing.T) {
 		unused.FailedObject = intent.FailedObject{Kind: o.Type.Kind, Namespace: o.Namespace, Name: o.Name}
 	}
 	at := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
-	if _, err := s.store.Propose(t.Context(), state.Command{Kind: state.Acknowledge, At: at, Acknowledgments: []intent.Acknowledgment{
+	if _, err := rules.Commit(t.Context(), s.store, rules.Command{Kind: rules.Acknowledge, At: at, Acknowledgments: []intent.Acknowledgment{
 		{Cluster: path, Type: intent.AgentType, At: at, Agent: &intent.AgentReport{Unused: []intent.UnusedObject{unused}}},
 	}}); err != nil {
 		t.Fatal(err)
@@ -342,7 +342,7 @@ func TestAmbientStatus(t *testing.T) {
 	agentSees := func(plane intent.DataPlane) {
 		at = at.Add(time.Second)
 		report := intent.Acknowledgment{Cluster: path, Type: intent.AgentType, At: at, Agent: &intent.AgentReport{DataPlane: plane}}
-		if _, err := s.store.Propose(t.Context(), state.Command{Kind: state.Acknowledge, At: at, Acknowledgments: []intent.Acknowledgment{report}}); err != nil {
+		if _, err := rules.Commit(t.Context(), s.store, rules.Command{Kind: rules.Acknowledge, At: at, Acknowledgments: []intent.Acknowledgment{report}}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -404,7 +404,7 @@ func (s *server) agentReports(report intent.AgentReport) {
 	s.t.Helper()
 	snap := s.snapshots.Build(s.store.Set(), intent.ClusterPath("acme", "edge-1"))
 	s.tracker.RecordReport(snap.Cluster, snap.Summary().XDSHash(), snap.Revision, &report)
-	if _, err := s.store.Propose(s.t.Context(), state.Command{Kind: state.Acknowledge, At: time.Now(), Acknowledgments: s.tracker.TakeAcknowledgments()}); err != nil {
+	if _, err := rules.Commit(s.t.Context(), s.store, rules.Command{Kind: rules.Acknowledge, At: time.Now(), Acknowledgments: s.tracker.TakeAcknowledgments()}); err != nil {
 		s.t.Fatal(err)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 
@@ -32,6 +33,8 @@ import (
 // faultyStore is a store that can fail, or be behind the other members.
 type faultyStore struct {
 	rest.Store
+	once          sync.Once
+	writer        *state.Writer
 	propose       func() error
 	beforePropose func()
 	set           func()
@@ -46,15 +49,20 @@ func (f *faultyStore) Available() error {
 	return f.Store.Available()
 }
 
-func (f *faultyStore) Propose(ctx context.Context, c state.Command) (state.Result, error) {
+func (f *faultyStore) Update(ctx context.Context, priority state.Priority, decide state.DecideFunc) (state.Result, error) {
+	f.once.Do(func() { f.writer = state.NewWriter(f) })
+	return f.writer.Update(ctx, priority, decide)
+}
+
+func (f *faultyStore) Propose(ctx context.Context, o *state.Outcome) (state.Result, error) {
 	if f.propose != nil {
 		return state.Result{}, f.propose()
 	}
 	if f.beforePropose != nil {
 		f.beforePropose()
 	}
-	result, err := f.Store.Propose(ctx, c)
-	if errors.Is(err, state.ErrOutdated) {
+	result, err := f.Store.(state.Log).Propose(ctx, o)
+	if errors.Is(err, state.ErrStale) {
 		f.paused.Store(nil) // a node has applied everything up to its own proposal
 	}
 	return result, err

@@ -13,7 +13,7 @@ import (
 	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/intentapi/emco"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
-	"github.com/meshwright/meshwright/internal/conflict"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -28,7 +28,11 @@ func postTransaction(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	if r.children, err = decodeChildLists(body, ops); err != nil {
+	options, err := r.updateOptions([]any{body})
+	if err != nil {
+		return nil, err
+	}
+	if options.Children, err = decodeChildLists(body, ops); err != nil {
 		return nil, err
 	}
 	for i, op := range ops {
@@ -36,23 +40,34 @@ func postTransaction(r *request) (*rest.Response, error) {
 			ops[i].State = nil // it counts only for a new object, and takes the role admin
 		}
 	}
-	r.isExempt = !slices.ContainsFunc(ops, func(op intent.Op) bool { return op.Method != intent.Delete || op.Prune })
-	var done commitResult
-	if len(updates)+len(r.children.roots) > 0 {
-		done, ops, err = r.commitUpdates(body, ops, updates)
-	} else {
-		done, err = r.commitOperations(ops)
+	options.Consent.IsImplied = !slices.ContainsFunc(ops, func(op intent.Op) bool { return op.Method != intent.Delete || op.Prune })
+	if err := r.AuthorizeOps(ops); err != nil { // before a rejection can reveal the content of an object
+		return nil, err
 	}
+
+	var warnings []string
+	done, err := r.commit(func(set *state.Set) (command rules.Command, err error) {
+		command.Kind = rules.Transact
+		if command.Ops, warnings, err = resolveUpdates(set, ops, updates); err != nil || len(updates) == 0 {
+			return command, err
+		}
+		preferRolloutContent(set, command.Ops, func(staged *state.Set) ([]intent.Op, error) {
+			trial, _, err := resolveUpdates(staged, ops, updates)
+			return trial, err
+		})
+		return command, nil
+	}, options)
+	done.Warnings = append(done.Warnings, warnings...)
 	if err != nil || !done.isStored() {
 		return done.pendingResponse(), locateOperation(err, ops)
 	}
-	out := response.Transaction{Revision: done.Revision, Results: []response.OperationResult{}, Running: done.running, Warnings: done.warnings}
+	out := response.Transaction{Revision: done.Revision, Results: []response.OperationResult{}, Running: done.running, Warnings: done.Warnings}
 	for i, op := range ops {
 		out.Results = append(out.Results, response.OperationResult{Path: op.Path, Effect: done.Effects[i], Object: objectBody(done.Objects[i])})
 	}
 	if !done.Repeated { // the first answer had those of its own time
-		for i, p := range done.unlisted {
-			out.Results = append(out.Results, response.OperationResult{Path: p, Effect: done.Effects[len(ops)+i]})
+		for i, pruned := range done.Command.Ops[len(ops):] {
+			out.Results = append(out.Results, response.OperationResult{Path: pruned.Path, Effect: done.Effects[len(ops)+i]})
 		}
 	}
 	return &rest.Response{Status: http.StatusOK, Body: out, Revision: done.Revision}, nil
@@ -195,11 +210,11 @@ type transactionView struct {
 	written map[intent.Path]*intent.Object // nil for a deleted object
 }
 
-func (v *transactionView) get(p intent.Path) (o *intent.Object, isWritten bool) {
-	if o, isWritten = v.written[p]; isWritten {
-		return o, true
+func (v *transactionView) get(p intent.Path) *intent.Object {
+	if o, isWritten := v.written[p]; isWritten {
+		return o
 	}
-	return v.set.Get(p), false
+	return v.set.Get(p)
 }
 
 // LabeledClusters implements [emco.Clusters].
@@ -222,47 +237,13 @@ func resolveUpdates(set *state.Set, ops []intent.Op, updates map[int]*update) (r
 	for i := range resolved {
 		op := &resolved[i]
 		if u := updates[i]; u != nil {
-			old, isWritten := view.get(op.Path)
-			next, more, err := u.next(old, view)
+			next, more, err := u.next(view.get(op.Path), view)
 			if err != nil {
 				return nil, nil, locateUpdate(err, i, *op)
 			}
 			op.Object, warnings = next, append(warnings, more...)
-			if !isWritten {
-				op.IfMatch, op.IfNoneMatch = requireVersion(old, op.IfMatch, op.IfNoneMatch)
-			}
 		}
 		view.written[op.Path] = op.Object
 	}
 	return resolved, warnings, nil
-}
-
-// commitUpdates commits a transaction whose operations depend on the stored objects. If somebody else
-// changes one of these meanwhile, it makes them again.
-func (r *request) commitUpdates(body any, ops []intent.Op, updates map[int]*update) (commitResult, []intent.Op, error) {
-	if err := r.AuthorizeOps(ops); err != nil { // before a refusal can reveal the content of an object
-		return commitResult{}, ops, err
-	}
-	command, err := r.newUpdateCommand([]any{body})
-	if err != nil {
-		return commitResult{}, ops, err
-	}
-	var done commitResult
-	resolved := ops
-	err = conflict.Retry(r.Store, func(set *state.Set) (err error) {
-		r.Set = set
-		var warnings []string
-		if command.Ops, warnings, err = resolveUpdates(set, ops, updates); err != nil {
-			return err
-		}
-		r.preferRolloutContent(command.Ops, func(staged *state.Set) ([]intent.Op, error) {
-			trial, _, err := resolveUpdates(staged, ops, updates)
-			return trial, err
-		})
-		resolved = command.Ops
-		done, err = r.commit(command)
-		done.warnings = append(done.warnings, warnings...)
-		return err
-	})
-	return done, resolved, err
 }

@@ -2,7 +2,6 @@ package intentapi
 
 import (
 	"errors"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -22,35 +21,6 @@ func locateViolations(err error, p intent.Path) error {
 	located := *refusal
 	located.Violations = describeViolations(refusal, "")
 	return &located
-}
-
-// projectRE matches the beginning of the path of an object in a project.
-var projectRE = regexp.MustCompile(`/v2/projects/[^/\s]+/`)
-
-// hideOtherProjects replaces the sentences of a conflict that name an object which the caller may not read.
-func (r *request) hideOtherProjects(err error) error {
-	refusal, ok := errors.AsType[*intent.Error](err)
-	if !ok || refusal.Kind != intent.Conflict {
-		return err
-	}
-	hide := func(text *string, replacement string) {
-		for _, project := range projectRE.FindAllString(*text, -1) {
-			if !r.Caller.HasRole(r.Set, intent.RequireRole([]intent.Role{intent.Viewer, intent.Editor, intent.Admin}, intent.Path(project))) {
-				*text = replacement
-			}
-		}
-	}
-	hidden := *refusal
-	hidden.Violations = slices.Clone(refusal.Violations)
-	hide(&hidden.Detail, "it conflicts with an intent that you may not read: change it, or ask an admin")
-	for i := range hidden.Violations {
-		hide(&hidden.Violations[i].Message, "is claimed by an intent that you may not read: choose another, or ask an admin")
-	}
-	hidden.Violations = slices.Compact(hidden.Violations)
-	if hidden.Error() == refusal.Error() {
-		return err // it may be a sentinel
-	}
-	return &hidden
 }
 
 // describeViolations moves violations in an object that the request did not write to a

@@ -88,7 +88,7 @@ func TestWhyDuringRollout(t *testing.T) {
 
 	backup := s.must(200, "GET", "/v2/backup", "").body
 	s.must(201, "PUT", inboundsPath+"/more", strings.NewReplacer("basket\"}", "more\"}", "8080", "8081").Replace(inboundBody))
-	s.must(200, "POST", s.restorePath(), backup, "Content-Type: application/octet-stream")
+	s.must(200, "POST", s.restorePath()+"&confirm=true", backup, "Content-Type: application/octet-stream")
 	if got := s.why(whyBasket + "&cluster=acme/edge-2&method=GET&path=/basket/1"); !strings.HasPrefix(got, "unknown UnknownRevision: ") || !strings.HasSuffix(got, "; then allowed") {
 		t.Errorf("after a restore, the call is %s", got)
 	}

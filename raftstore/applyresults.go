@@ -15,7 +15,7 @@ import (
 type applyResult struct {
 	result state.Result
 	term   uint64 // of the entry
-	err    error  // an *intent.Error, or why there is no result
+	err    error  // a rejection, or why there is no result
 
 	traceParent string // see [state.Transaction]
 }
@@ -30,7 +30,7 @@ var (
 // FSM is a result.
 func (r applyResult) check() (applyResult, error) {
 	switch {
-	case r.err == nil || errors.As(r.err, new(*intent.Error)):
+	case r.err == nil || isRejection(r.err):
 		return r, nil
 	case errors.Is(r.err, errTermEnded):
 		return r, fmt.Errorf("%w: %w", intent.ErrUnavailable, r.err)

@@ -12,7 +12,7 @@ import (
 // and holds up no write. It is encrypted when the disk is. Its content is defined in
 // internal/state/record.go.
 func (s *Store) WriteBackup(ctx context.Context, w io.Writer, set *state.Set) error {
-	return s.keys.WriteBackup(ctx, w, set.WithoutPendingRestore())
+	return s.keys.WriteBackup(ctx, w, set.ForBackup())
 }
 
 // ReadBackup reads and verifies a whole backup.

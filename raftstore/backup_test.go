@@ -12,6 +12,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -34,7 +35,7 @@ func mustRead(t testing.TB, s *Store, backup []byte) *state.Set {
 }
 
 // pairCommand returns a command that gives two clusters the same network.
-func pairCommand(network string) state.Command {
+func pairCommand(network string) rules.Command {
 	c := cluster("one", "two")
 	for i := range c.Ops {
 		c.Ops[i].Method = intent.Put
@@ -55,7 +56,7 @@ func TestBackupUnderLoad(t *testing.T) {
 	for range 4 {
 		writers.Go(func() {
 			for i := 0; ctx.Err() == nil; i++ {
-				if _, err := s.Propose(context.Background(), pairCommand(fmt.Sprint("n", i))); err != nil {
+				if _, err := rules.Commit(context.Background(), s, pairCommand(fmt.Sprint("n", i))); err != nil {
 					t.Error(err)
 				}
 			}

@@ -42,7 +42,7 @@ func (q barrierQueue) serve(ctx context.Context, commit func(context.Context) er
 // has applied all that was committed before. raft's own barrier would wait for the
 // leader alone.
 var barrierEntry = func() []byte {
-	entry, err := state.Command{Kind: state.Acknowledge}.Encode(state.OldestFormat)
+	entry, err := (&state.Outcome{}).Encode(state.OldestFormat)
 	if err != nil {
 		panic(err) // a constant
 	}

@@ -5,6 +5,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+
+	"github.com/meshwright/meshwright/internal/rules"
 )
 
 // BenchmarkPropose writes one small object per command, from 1, 16 and 128
@@ -14,7 +16,7 @@ func BenchmarkPropose(b *testing.B) {
 		b.Run(fmt.Sprintf("writers=%d", writers), func(b *testing.B) {
 			s := mustBeReady(b, testConfig(b.TempDir()))
 			benchWriters(b, writers, func(n int64) error {
-				_, err := s.Propose(b.Context(), cluster(benchName(n)))
+				_, err := rules.Commit(b.Context(), s, cluster(benchName(n)))
 				return err
 			})
 		})

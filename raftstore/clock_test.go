@@ -11,7 +11,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/metricstest"
-	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/testing/memorynetwork"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
@@ -25,7 +25,7 @@ func TestProposerWithWrongClock(t *testing.T) {
 	ahead := cluster("c")
 	ahead.At = time.Now().Add(time.Hour)
 	made := mustPropose(t, b, ahead).Objects[0].Metadata.CreatedAt
-	held := mustPropose(t, b, state.Command{Kind: state.Acquire, At: ahead.At, Lease: &intent.Lease{Name: "l", Holder: "h", Duration: "1m"}}).Lease.GrantedAt
+	held := mustPropose(t, b, rules.Command{Kind: rules.Acquire, At: ahead.At, Lease: &intent.Lease{Name: "l", Holder: "h", Duration: "1m"}}).Lease.GrantedAt
 	if now := time.Now(); made.After(now) || held.After(now) || held.Before(made) {
 		t.Errorf("made at %s, held at %s, it is %s", made, held, now)
 	}
@@ -50,8 +50,8 @@ func TestLeaderWithWrongClock(t *testing.T) {
 				all = append(all, mustBeReady(t, config))
 				wait.True(t, "all vote", func() bool { return voters(t, all[0]) == "a b c" })
 				mustHandOver(t, all[0], all[2])
-				acquire := func(by *Store, holder string) (state.Result, error) {
-					return by.Propose(t.Context(), state.Command{Kind: state.Acquire, At: time.Now(), Lease: &intent.Lease{Name: "l", Holder: holder, Duration: "1m"}})
+				acquire := func(by *Store, holder string) (rules.Result, error) {
+					return rules.Commit(t.Context(), by, rules.Command{Kind: rules.Acquire, At: time.Now(), Lease: &intent.Lease{Name: "l", Holder: holder, Duration: "1m"}})
 				}
 				granted, err := acquire(all[0], "first")
 				if err != nil {

@@ -8,6 +8,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/raftstore/internal/transport"
 )
 
@@ -19,13 +20,13 @@ var (
 )
 
 // classifyRaftError returns [intent.ErrUnavailable] when raft certainly did not append
-// the command that it was given. All else is [intent.ErrUnknownOutcome], including a
+// the outcome that it was given. All else is [intent.ErrUnknownOutcome], including a
 // failed write: it may be on the disk all the same.
 func classifyRaftError(err error) error {
 	for _, notAppended := range []error{
 		raft.ErrNotLeader, raft.ErrEnqueueTimeout, raft.ErrLeadershipTransferInProgress,
 		intent.ErrDiskFull,   // the log store wrote nothing
-		raft.ErrRaftShutdown, // only before the command was queued: Close waits for queued ones
+		raft.ErrRaftShutdown, // only before the outcome was queued: Close waits for queued ones
 	} {
 		if errors.Is(err, notAppended) {
 			return intent.ErrUnavailable
@@ -34,20 +35,24 @@ func classifyRaftError(err error) error {
 	return intent.ErrUnknownOutcome
 }
 
+// isRejection reports whether the state machine has rejected an entry, which therefore changed nothing.
+func isRejection(err error) bool {
+	return errors.Is(err, state.ErrStale) || errors.As(err, new(*intent.Error))
+}
+
 // outcomeLabel returns the outcome of a proposal for metrics and traces.
 func outcomeLabel(err error) string {
-	var refusal *intent.Error
 	switch {
 	case err == nil:
 		return "applied"
-	case errors.As(err, &refusal):
+	case errors.Is(err, state.ErrStale):
+		return "stale"
+	case isRejection(err):
 		return "refused"
 	case errors.Is(err, intent.ErrUnavailable):
 		return "unavailable"
 	case errors.Is(err, intent.ErrUnknownOutcome):
 		return "unknown"
-	case errors.Is(err, intent.ErrTooLarge):
-		return "too_large"
 	}
 	return "error"
 }

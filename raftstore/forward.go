@@ -45,7 +45,7 @@ func (s *Store) handleProposal(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "the header "+proposalIDHeader+" or "+timeoutHeader+" is missing or malformed", http.StatusBadRequest)
 		return
 	}
-	entry, err := io.ReadAll(http.MaxBytesReader(w, r.Body, maxRestorePartBytes))
+	entry, err := io.ReadAll(http.MaxBytesReader(w, r.Body, MaxEntryBytes))
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return

@@ -2,7 +2,6 @@ package raftstore
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"sync/atomic"
@@ -35,6 +34,7 @@ type fsm struct {
 	restoreErr      error           // of the last Restore
 	ready           <-chan struct{} // closed once the store is ready
 	view            atomic.Pointer[view]
+	digestRequest   atomic.Pointer[digestRequest] // the latest one that has not been answered
 }
 
 func newFSM(closing context.Context, c Config, m *metrics, fail func(error)) *fsm {
@@ -78,7 +78,7 @@ func (f *fsm) ApplyBatch(logs []*raft.Log) []any {
 		}
 		for _, p := range entry {
 			next, result := f.apply(set, l, p)
-			if next.Revision() != set.Revision() { // acknowledgments and repeated commands change nothing that clients watch
+			if next.Revision() != set.Revision() { // status reports and receipts change nothing that clients watch
 				tx := state.Transaction{Revision: result.result.Revision, Changes: result.result.Changes, TraceParent: result.traceParent}
 				recent = recent.append(tx, f.maxTransactions, maxRecentChanges)
 			}
@@ -103,18 +103,20 @@ func (f *fsm) apply(set *state.Set, l *raft.Log, p proposal) (*state.Set, applyR
 	if p.id.term != l.Term {
 		return set, applyResult{term: l.Term, err: errTermEnded}
 	}
-	c, err := state.DecodeCommand(p.command, f.newestFormat)
-	if err == nil {
-		var next *state.Set
-		var result state.Result
-		traceParent, endSpan := f.startApplySpan(c)
-		next, result, err = set.Apply(c.WithLeaderTime(l.AppendedAt))
-		endSpan(result.Revision)
-		if err == nil || errors.As(err, new(*intent.Error)) {
-			return next, applyResult{result, l.Term, err, traceParent}
-		}
+	outcome, err := state.DecodeOutcome(p.outcome, f.newestFormat)
+	if err != nil {
+		return set, f.stop(l, err)
 	}
-	return set, f.stop(l, err)
+	traceParent, endSpan := f.startApplySpan(outcome)
+	next, result, err := set.Apply(outcome, l.AppendedAt)
+	endSpan(result.Revision)
+	if err != nil && !isRejection(err) {
+		return set, f.stop(l, err)
+	}
+	if outcome.RequestsDigest {
+		f.digestRequest.Store(&digestRequest{l.Index, next})
+	}
+	return next, applyResult{result, l.Term, err, traceParent}
 }
 
 // stop stops the FSM for good, because this release can't read a log entry. If the entry

@@ -11,10 +11,11 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-func entry(t testing.TB, c state.Command) *raft.Log {
+func entry(t testing.TB, c rules.Command) *raft.Log {
 	t.Helper()
 	data, err := c.Encode(state.NewestFormat)
 	if err != nil {
@@ -106,7 +107,7 @@ func TestUnknownEntryFailsNode(t *testing.T) {
 	if err := waitFailed(t, s); !errors.Is(err, state.ErrUnknownCommand) {
 		t.Errorf("failed with %v, want ErrUnknownCommand", err)
 	}
-	if _, err := s.Propose(t.Context(), cluster("b")); !errors.Is(err, intent.ErrUnavailable) || !errors.Is(err, state.ErrUnknownCommand) {
+	if _, err := rules.Commit(t.Context(), s, cluster("b")); !errors.Is(err, intent.ErrUnavailable) || !errors.Is(err, state.ErrUnknownCommand) {
 		t.Errorf("a later proposer is told %v, want intent.ErrUnavailable and why", err)
 	}
 	mustClose(t, s)
@@ -126,7 +127,7 @@ func TestApplyWithoutRevision(t *testing.T) {
 	f := newTestFSM(t, func(err error) { t.Error(err) })
 	f.Apply(entry(t, cluster("a")))
 	for i := range 3 {
-		f.Apply(entry(t, state.Command{Kind: state.Acknowledge, At: time.Now(), Acknowledgments: []intent.Acknowledgment{
+		f.Apply(entry(t, rules.Command{Kind: rules.Acknowledge, At: time.Now(), Acknowledgments: []intent.Acknowledgment{
 			{Cluster: clusterPath("a"), Type: "g/K", Version: fmt.Sprint("v", i), Revision: 1, At: time.Now().Add(time.Duration(i) * time.Second)},
 		}}))
 	}

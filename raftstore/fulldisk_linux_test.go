@@ -14,6 +14,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/raftstore/internal/logstore"
@@ -82,7 +83,7 @@ func TestLogOnFullDisk(t *testing.T) {
 	for ; ; written++ { // the log's file has some room left, then there is the reserve
 		big := cluster(fmt.Sprint("b", written))
 		big.Ops[0].Object.Metadata.Description = strings.Repeat("long ", 40_000)
-		if _, err := s.Propose(t.Context(), big); errors.Is(err, intent.ErrDiskFull) {
+		if _, err := rules.Commit(t.Context(), s, big); errors.Is(err, intent.ErrDiskFull) {
 			break
 		} else if err != nil {
 			t.Fatal(err)
@@ -97,7 +98,7 @@ func TestLogOnFullDisk(t *testing.T) {
 	testfile.Remove(t, ballast)
 	atomic.StoreUint64(&room, logstore.RoomNeeded)
 	wait.True(t, "the node takes writes again", func() bool {
-		_, err := s.Propose(t.Context(), cluster("c"))
+		_, err := rules.Commit(t.Context(), s, cluster("c"))
 		return err == nil
 	})
 	checkRestart(t, s, c)

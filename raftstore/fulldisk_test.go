@@ -16,6 +16,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/metricstest"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/testing/memorynetwork"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/raftstore/internal/logstore"
@@ -55,7 +56,7 @@ func TestFullDisk(t *testing.T) {
 	mustPropose(t, s, cluster("a"))
 	full.Store(true)
 	mustPropose(t, s, cluster("b"))
-	if _, err := s.Propose(t.Context(), cluster("c")); !errors.Is(err, intent.ErrUnavailable) || !errors.Is(err, intent.ErrDiskFull) {
+	if _, err := rules.Commit(t.Context(), s, cluster("c")); !errors.Is(err, intent.ErrUnavailable) || !errors.Is(err, intent.ErrDiskFull) {
 		t.Errorf("error %v, want intent.ErrUnavailable because the disk is full", err)
 	}
 	if err := s.Ready(); err != nil {
@@ -70,7 +71,7 @@ func TestFullDisk(t *testing.T) {
 	}
 	room.Store(true)
 	wait.True(t, "the node takes writes again", func() bool {
-		_, err := s.Propose(t.Context(), cluster("c"))
+		_, err := rules.Commit(t.Context(), s, cluster("c"))
 		if err != nil && !errors.Is(err, intent.ErrDiskFull) {
 			t.Fatal(err)
 		}

@@ -29,7 +29,7 @@ const maxGroupWait = 10 * time.Millisecond
 type queuedProposal struct {
 	proposal
 	deadline time.Time  // for entering raft's queue
-	result   chan error // gets nil once this node has applied the command
+	result   chan error // gets nil once this node has applied the outcome
 	span     trace.Span // ends with the result
 }
 
@@ -38,7 +38,7 @@ func newGroupCommit(r *raft.Raft, applied func(last raft.ApplyFuture)) *groupCom
 }
 
 // append appends a proposal to the log of this node, which leads. The channel gets nil
-// once the command is applied here, or an error that wraps [intent.ErrUnavailable] or
+// once the outcome is applied here, or an error that wraps [intent.ErrUnavailable] or
 // [intent.ErrUnknownOutcome].
 func (g *groupCommit) append(ctx context.Context, p proposal) <-chan error {
 	// The deadline is earlier than that of ctx, so that the outcome is known when the

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/testing/memorynetwork"
 )
 
@@ -31,7 +32,7 @@ func TestGroupCommit(t *testing.T) {
 		for w := range writers {
 			writing.Go(func() {
 				for i := range each {
-					if _, err := s.Propose(t.Context(), cluster(fmt.Sprintf("w%d-%d", w, i))); err != nil {
+					if _, err := rules.Commit(t.Context(), s, cluster(fmt.Sprintf("w%d-%d", w, i))); err != nil {
 						t.Error(err)
 					}
 				}
@@ -62,7 +63,7 @@ func TestSlowGroup(t *testing.T) {
 		var writing sync.WaitGroup
 		for i := range 4 {
 			writing.Go(func() {
-				if _, err := s.Propose(t.Context(), cluster(fmt.Sprint("slow-", i))); err != nil {
+				if _, err := rules.Commit(t.Context(), s, cluster(fmt.Sprint("slow-", i))); err != nil {
 					t.Error(err)
 				}
 			})

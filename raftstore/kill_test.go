@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/testing/seeds"
 )
 
@@ -46,7 +47,7 @@ func child(dir string) {
 		go func() {
 			for i := 0; ; i++ {
 				name := fmt.Sprintf("p%d-w%d-%d", os.Getpid(), w, i)
-				r, err := s.Propose(context.Background(), cluster(name))
+				r, err := rules.Commit(context.Background(), s, cluster(name))
 				if err != nil {
 					die(err)
 				}

@@ -20,7 +20,7 @@ import (
 	"github.com/anishathalye/porcupine"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/testing/seeds"
 )
 
@@ -187,7 +187,7 @@ func (c *client) write(ctx context.Context, key string, conditional bool) {
 	if c.broken == noConditions {
 		op.IfMatch, op.IfNoneMatch = nil, false
 	}
-	command := state.Command{Kind: state.Transact, Ops: []intent.Op{op}, ID: in.write}
+	command := rules.Command{Kind: rules.Transact, Ops: []intent.Op{op}, ID: in.write}
 	called := c.clock.Add(1)
 	unknown := false
 	for range 3 {
@@ -214,7 +214,7 @@ func (c *client) write(ctx context.Context, key string, conditional bool) {
 }
 
 // propose sends a command once. done is false when the command may be sent again.
-func (c *client) propose(ctx context.Context, node *Store, command state.Command) (out outcome, done bool) {
+func (c *client) propose(ctx context.Context, node *Store, command rules.Command) (out outcome, done bool) {
 	command.At = time.Now()
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
@@ -223,7 +223,7 @@ func (c *client) propose(ctx context.Context, node *Store, command state.Command
 		defer cancel()
 		ctx = early
 	}
-	_, err := node.Propose(ctx, command)
+	_, err := rules.Commit(ctx, node, command)
 	var refusal *intent.Error
 	switch {
 	case err == nil:

@@ -7,28 +7,28 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// proposal is an encoded command, with the id by which its caller gets the result.
+// proposal is an encoded outcome, with the id by which its caller gets the result.
 type proposal struct {
 	id      proposalID
-	command []byte
+	outcome []byte
 }
 
 // maxProposalsPerEntry limits the proposals that share a log entry. They share one because an
-// entry costs more than the command in it, most of all on its way to the other members. The
+// entry costs more than the outcome in it, most of all on its way to the other members. The
 // limit is small, because raft bounds the log between two snapshots by the number of entries.
 const maxProposalsPerEntry = 16
 
-// newLogEntry returns the log entry for some proposals. The commands follow each other
+// newLogEntry returns the log entry for some proposals. The outcomes follow each other
 // in its data. Its extensions are the id of the proposal. If there are several, they
-// have for each its id and the length of its command, which takes 4 bytes.
+// have for each its id and the length of its outcome, which takes 4 bytes.
 func newLogEntry(proposals []proposal) raft.Log {
 	if len(proposals) == 1 {
-		return raft.Log{Data: proposals[0].command, Extensions: proposals[0].id.encode()}
+		return raft.Log{Data: proposals[0].outcome, Extensions: proposals[0].id.encode()}
 	}
 	var l raft.Log
 	for _, p := range proposals {
-		l.Data = append(l.Data, p.command...)
-		l.Extensions = binary.BigEndian.AppendUint32(append(l.Extensions, p.id.encode()...), uint32(len(p.command)))
+		l.Data = append(l.Data, p.outcome...)
+		l.Extensions = binary.BigEndian.AppendUint32(append(l.Extensions, p.id.encode()...), uint32(len(p.outcome)))
 	}
 	return l
 }
@@ -59,19 +59,19 @@ func splitProposals(proposals []*queuedProposal) [][]*queuedProposal {
 	var entries [][]*queuedProposal
 	begin, size := 0, 0
 	for i, p := range proposals {
-		isFull := i-begin == maxProposalsPerEntry || size+len(p.command) > MaxEntryBytes
+		isFull := i-begin == maxProposalsPerEntry || size+len(p.outcome) > MaxEntryBytes
 		if i > begin && isFull {
 			entries, begin, size = append(entries, proposals[begin:i]), i, 0
 		}
-		size += len(p.command)
+		size += len(p.outcome)
 	}
 	return append(entries, proposals[begin:])
 }
 
-// proposalID travels with a command in the log. By it, the node that proposed the
-// command finds the caller who waits for the result. A command is applied only when it
+// proposalID travels with an outcome in the log. By it, the node that proposed the
+// outcome finds the caller who waits for the result. An outcome is applied only when it
 // was appended in the term of its id. So once a node has applied an entry of a later
-// term, no command that was proposed in an earlier one can still appear, however late
+// term, no outcome that was proposed in an earlier one can still appear, however late
 // its request arrives at a leader.
 type proposalID struct {
 	id   [16]byte // 8 random bytes of each start of a node, then a number
@@ -89,6 +89,6 @@ func decodeProposalID(b []byte) (p proposalID) {
 	return p
 }
 
-// MaxEntryBytes bounds the bytes of one encoded command. A log entry is copied, sent and
+// MaxEntryBytes bounds the bytes of one encoded outcome. A log entry is copied, sent and
 // synced as a whole, and delays all others meanwhile.
 const MaxEntryBytes = 1 << 20

@@ -18,6 +18,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/memorynetwork"
 	"github.com/meshwright/meshwright/internal/testing/process"
@@ -97,8 +98,8 @@ func waitFailed(t testing.TB, s *Store) error {
 func clusterPath(name string) intent.Path { return intent.ClusterPath("acme", name) }
 
 // cluster returns a command that creates clusters.
-func cluster(names ...string) state.Command {
-	c := state.Command{Kind: state.Transact, At: time.Now().UTC()}
+func cluster(names ...string) rules.Command {
+	c := rules.Command{Kind: rules.Transact, At: time.Now().UTC()}
 	for _, name := range names {
 		o := &intent.Object{Metadata: intent.Metadata{Name: name}, Spec: &intent.ClusterSpec{Network: "net-" + name}}
 		o.Normalize()
@@ -107,9 +108,9 @@ func cluster(names ...string) state.Command {
 	return c
 }
 
-func mustPropose(t testing.TB, s *Store, c state.Command) state.Result {
+func mustPropose(t testing.TB, s *Store, c rules.Command) rules.Result {
 	t.Helper()
-	r, err := s.Propose(t.Context(), c)
+	r, err := rules.Commit(t.Context(), s, c)
 	if err != nil {
 		t.Fatal(err)
 	}

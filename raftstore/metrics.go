@@ -18,6 +18,7 @@ type metrics struct {
 	clockOffset     prometheus.Gauge
 	unreachable     prometheus.Gauge
 	otherStores     prometheus.Gauge
+	diverged        prometheus.Gauge
 	snapshotBytes   prometheus.Gauge
 	snapshotSeconds prometheus.Histogram
 	backupTime      prometheus.Gauge
@@ -40,7 +41,7 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 	}
 	m := &metrics{
 		proposals: factory.NewCounterVec(prometheus.CounterOpts{
-			Name: "proposals_total", Help: "Commands proposed, by outcome: applied, refused, unavailable, unknown, too_large.",
+			Name: "proposals_total", Help: "Writes proposed, by outcome: applied, stale (decided again), refused, unavailable, unknown.",
 		}, []string{"outcome"}),
 		forwards: factory.NewCounterVec(prometheus.CounterOpts{
 			Name: "forwarded_proposals_total", Help: "Proposals that this node forwarded to the leader, by outcome: applied, unavailable, unknown.",
@@ -51,6 +52,7 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 		clockOffset:     gauge("clock_offset_seconds", "How far this node's clock is ahead of the median of all members' clocks; negative when it is behind. Beyond 1 s the store uses the median."),
 		unreachable:     gauge("unreachable_members", "Members that did not answer when this node last asked all of them, which it does every 10 s."),
 		otherStores:     gauge("other_stores", "Other stores whose nodes answered at the addresses of --join or of the members when this node last asked, which it does every 10 s."),
+		diverged:        gauge("diverged_members", "Members whose state differed from that of this node at the same log entry. Members compare digests every 10 minutes."),
 		snapshotBytes:   gauge("snapshot_bytes", "Size of the last snapshot that this node wrote."),
 		snapshotSeconds: histogram("snapshot_seconds", "Time to write a snapshot.", prometheus.ExponentialBuckets(0.001, 2, 16)),
 		backupTime:      gauge("backup_timestamp_seconds", "Time of the newest scheduled backup that this node made or found, in Unix time."),

@@ -8,6 +8,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/meshwright/meshwright/internal/metricstest"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/testing/memorynetwork"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
@@ -18,7 +19,7 @@ func TestMetrics(t *testing.T) {
 	c.Registerer = reg
 	s := mustBeReady(t, c)
 	mustPropose(t, s, cluster("a"))
-	s.Propose(t.Context(), cluster("a"))
+	rules.Commit(t.Context(), s, cluster("a"))
 	// Raft delivers the result of an entry before it counts the entry as applied.
 	wait.True(t, "all entries count as applied", func() bool { return s.raft.AppliedIndex() == s.raft.CommitIndex() })
 	want := map[string]float64{

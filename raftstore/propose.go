@@ -15,53 +15,77 @@ import (
 	"github.com/meshwright/meshwright/raftstore/internal/transport"
 )
 
-// Propose puts a command into the log and returns its result once this node has
+// Update decides a write and commits it. See [state.Writer.Update].
+func (s *Store) Update(ctx context.Context, priority state.Priority, decide state.DecideFunc) (state.Result, error) {
+	return s.writer.Update(ctx, priority, decide)
+}
+
+// Propose puts an outcome into the log and returns its result once this node has
 // applied it. Set shows the result from then on.
 //
-// The error is an [*intent.Error] when the command was refused and changed nothing.
-// Otherwise it is [intent.ErrTooLarge], [intent.ErrUnavailable] (the command was not
+// The error is that of [state.Set.Apply], [intent.ErrUnavailable] (the outcome was not
 // applied and may be repeated) or [intent.ErrUnknownOutcome] (it may have been
 // applied: read first).
-func (s *Store) Propose(ctx context.Context, c state.Command) (state.Result, error) {
+func (s *Store) Propose(ctx context.Context, o *state.Outcome) (state.Result, error) {
 	ctx, span := startSpan(ctx, "propose")
 	defer span.End()
-	c.TraceParent = traceParent(span)
+	o.TraceParent = traceParent(span)
 	start := time.Now()
-	result, err := s.propose(ctx, c)
+	result, err := s.propose(ctx, o)
 	s.metrics.propose.Observe(time.Since(start).Seconds())
 	label := outcomeLabel(err)
 	s.metrics.proposals.WithLabelValues(label).Inc()
 	if span.IsRecording() {
 		span.SetAttributes(
-			attribute.String("meshwright.command.kind", string(c.Kind)),
-			attribute.Int("meshwright.command.operations", len(c.Ops)),
+			attribute.Int("meshwright.objects", len(o.Objects)),
 			attribute.String("meshwright.outcome", label),
 			attribute.Int64("meshwright.revision", int64(result.Revision)),
 		)
-		if err != nil && !errors.As(err, new(*intent.Error)) {
+		if err != nil && !isRejection(err) {
 			span.SetStatus(codes.Error, err.Error())
 		}
 	}
 	return result, err
 }
 
-func (s *Store) propose(ctx context.Context, c state.Command) (state.Result, error) {
+func (s *Store) propose(ctx context.Context, o *state.Outcome) (state.Result, error) {
 	if err := s.Ready(); err != nil {
 		return state.Result{}, fmt.Errorf("propose: %w: %w", intent.ErrUnavailable, err)
 	}
 	if s.logs.Reserve.IsFull() {
 		return state.Result{}, fmt.Errorf("propose: %w: %w", intent.ErrUnavailable, intent.ErrDiskFull)
 	}
-	entry, err := c.Encode(s.Set().Format())
+	entry, err := o.Encode(s.Set().Format())
 	if err != nil {
 		return state.Result{}, fmt.Errorf("propose: %w", err)
 	}
-	limit := MaxEntryBytes
-	if c.Part != nil {
-		limit = maxRestorePartBytes
+	if len(entry) > MaxEntryBytes {
+		return s.submitInChunks(ctx, entry, o.TraceParent)
 	}
-	if len(entry) > limit {
-		return state.Result{}, fmt.Errorf("propose: %w: it has %d bytes, and %d are allowed", intent.ErrTooLarge, len(entry), limit)
+	return s.submit(ctx, entry)
+}
+
+// chunkBytes is small, so that other writes pass between the chunks of a large outcome.
+const chunkBytes = MaxEntryBytes / 4
+
+// submitInChunks is like submit for an entry of any size. Nothing changes before the last chunk.
+func (s *Store) submitInChunks(ctx context.Context, entry []byte, traceParent string) (state.Result, error) {
+	chunk := state.Chunk{ID: newID()}
+	for ; len(entry) > chunkBytes; chunk.Number++ {
+		chunk.Data, entry = entry[:chunkBytes], entry[chunkBytes:]
+		if _, err := s.submitOutcome(ctx, &state.Outcome{Chunk: &chunk}); err != nil {
+			return state.Result{}, fmt.Errorf("%w: %v", intent.ErrUnavailable, err) //nolint:errorlint // The outcome of the write is known, even if that of the chunk is not.
+		}
+	}
+	chunk.Data, chunk.IsLast = entry, true
+	return s.submitOutcome(ctx, &state.Outcome{Chunk: &chunk, TraceParent: traceParent})
+}
+
+// submitOutcome encodes and submits a small outcome, even before the store is ready.
+func (s *Store) submitOutcome(ctx context.Context, o *state.Outcome) (state.Result, error) {
+	entry, err := o.Encode(s.Set().Format())
+	if err != nil {
+		return state.Result{}, err
 	}
 	return s.submit(ctx, entry)
 }

@@ -18,6 +18,7 @@ import (
 	"go.opentelemetry.io/otel/sdk/trace/tracetest"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/testing/memorynetwork"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
@@ -69,7 +70,7 @@ func TestDeadlineAfterQueue(t *testing.T) {
 	<-reached
 	ctx, cancel := context.WithTimeout(t.Context(), 500*time.Millisecond)
 	defer cancel()
-	_, err := s.Propose(ctx, cluster("a"))
+	_, err := rules.Commit(ctx, s, cluster("a"))
 	if !errors.Is(err, intent.ErrUnknownOutcome) || !errors.Is(err, context.DeadlineExceeded) {
 		t.Errorf("error %v, want intent.ErrUnknownOutcome because the deadline passed", err)
 	}
@@ -93,7 +94,7 @@ func TestTraceForwardedProposal(t *testing.T) {
 	a := mustBeReady(t, peerConfig(t))
 	b := mustBeReady(t, peerConfig(t, a))
 	ctx, span := otel.Tracer("test").Start(t.Context(), "caller")
-	if _, err := b.Propose(ctx, cluster("a")); err != nil {
+	if _, err := rules.Commit(ctx, b, cluster("a")); err != nil {
 		t.Fatal(err)
 	}
 	span.End()
@@ -112,7 +113,7 @@ func TestRefusalLeavesSet(t *testing.T) {
 	mustPropose(t, s, cluster("a"))
 	before, changed := s.Set(), s.Changed()
 	twice := cluster("b", "a") // the second one exists: neither is made
-	_, err := s.Propose(t.Context(), twice)
+	_, err := rules.Commit(t.Context(), s, twice)
 	if refusal, ok := errors.AsType[*intent.Error](err); !ok || refusal.Kind != intent.Conflict || refusal.Op != 1 {
 		t.Errorf("error %v, want a conflict at operation 1", err)
 	}
@@ -138,7 +139,7 @@ func TestConcurrentProposals(t *testing.T) {
 		wg.Go(func() {
 			for i := range each {
 				name := fmt.Sprintf("w%d-%d", w, i)
-				r, err := s.Propose(t.Context(), cluster(name))
+				r, err := rules.Commit(t.Context(), s, cluster(name))
 				if err != nil {
 					t.Error(err)
 					return
@@ -174,7 +175,7 @@ func TestTooLarge(t *testing.T) {
 	s := mustBeReady(t, testConfig(t.TempDir()))
 	c := cluster("a")
 	c.Ops[0].Object.Metadata.Description = strings.Repeat("x", MaxEntryBytes)
-	if _, err := s.Propose(t.Context(), c); !errors.Is(err, intent.ErrTooLarge) {
+	if _, err := rules.Commit(t.Context(), s, c); !errors.Is(err, intent.ErrTooLarge) {
 		t.Errorf("error %v, want intent.ErrTooLarge", err)
 	}
 	c.Ops[0].Object.Metadata.Description = strings.Repeat("x", MaxEntryBytes-4096)
@@ -185,7 +186,7 @@ func TestProposeWithCanceledContext(t *testing.T) {
 	s := mustBeReady(t, testConfig(t.TempDir()))
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if _, err := s.Propose(ctx, cluster("a")); !errors.Is(err, intent.ErrUnavailable) || !errors.Is(err, context.Canceled) {
+	if _, err := rules.Commit(ctx, s, cluster("a")); !errors.Is(err, intent.ErrUnavailable) || !errors.Is(err, context.Canceled) {
 		t.Errorf("error %v, want intent.ErrUnavailable because of the context", err)
 	}
 	if err := s.Barrier(ctx); !errors.Is(err, intent.ErrUnavailable) || !errors.Is(err, context.Canceled) {
@@ -206,7 +207,7 @@ func TestEveryNodeTakesWrites(t *testing.T) {
 			if r.Revision != intent.Revision(i+1) || s.Set().Get(clusterPath(name)) != r.Objects[0] || len(r.Changes) != 1 {
 				t.Errorf("node %d answered %+v and shows %v", i, r, s.Set().Get(clusterPath(name)))
 			}
-			_, err := s.Propose(t.Context(), cluster(name))
+			_, err := rules.Commit(t.Context(), s, cluster(name))
 			if refusal, ok := errors.AsType[*intent.Error](err); !ok || refusal.Kind != intent.Conflict {
 				t.Errorf("node %d refuses with %v", i, err)
 			}
@@ -234,7 +235,7 @@ func TestNoMajority(t *testing.T) {
 			}
 		}
 		wait.True(t, "the leader steps down", func() bool { _, id := all[0].raft.LeaderWithID(); return id == "" })
-		if _, err := all[0].Propose(t.Context(), cluster("a")); !errors.Is(err, intent.ErrUnavailable) {
+		if _, err := rules.Commit(t.Context(), all[0], cluster("a")); !errors.Is(err, intent.ErrUnavailable) {
 			t.Errorf("a proposal that nobody could take: %v", err)
 		}
 		isolate(w)
@@ -251,7 +252,7 @@ func TestIsolateLeader(t *testing.T) {
 		isolate(w, "a")
 		answered := make(chan error, 1)
 		go func() {
-			_, err := all[0].Propose(t.Context(), cluster("old"))
+			_, err := rules.Commit(t.Context(), all[0], cluster("old"))
 			answered <- err
 		}()
 		mustPropose(t, all[1], cluster("new"))

@@ -63,30 +63,22 @@ func (s *Store) catchUp(ctx context.Context) error {
 			return err
 		}
 		if s.Set().StoreID() == "" { // the store is new
-			if err := s.proposeInternal(ctx, state.Command{Kind: state.SetStoreID, StoreID: string(s.transport.NodeID)}); err != nil {
+			if _, err := s.submitOutcome(ctx, &state.Outcome{StoreID: string(s.transport.NodeID)}); err != nil {
 				return err
 			}
 		}
 	}
 	if settings := s.config.Settings.WithDefaults(s.Set().Settings()); settings != s.Set().Settings() {
 		s.setNotReady(errChangingSettings)
-		if err := s.proposeInternal(ctx, state.Command{Kind: state.Configure, Settings: &settings}); err != nil {
+		outcome, err := s.Set().Configure(settings, time.Now())
+		if err != nil {
+			return err
+		}
+		if _, err := s.submitOutcome(ctx, outcome); err != nil {
 			return err
 		}
 	}
 	return s.becomeMember(s.Set().StoreID())
-}
-
-// proposeInternal proposes a command of the store's own, even before the store is
-// ready.
-func (s *Store) proposeInternal(ctx context.Context, c state.Command) error {
-	c.At = time.Now().UTC()
-	entry, err := c.Encode(s.Set().Format())
-	if err != nil {
-		return err
-	}
-	_, err = s.submit(ctx, entry)
-	return err
 }
 
 // setNotReady sets the error that [Store.Ready] returns until the store is ready.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
@@ -18,7 +19,7 @@ func TestNotReadyWithoutLeader(t *testing.T) {
 	s := mustOpen(t, c)
 	want := "this node has not joined a store yet: none of the nodes that --join names has a store"
 	wait.True(t, "Ready says that "+want, func() bool { return s.Ready().Error() == want })
-	if _, err := s.Propose(t.Context(), cluster("a")); !errors.Is(err, intent.ErrUnavailable) {
+	if _, err := rules.Commit(t.Context(), s, cluster("a")); !errors.Is(err, intent.ErrUnavailable) {
 		t.Errorf("Propose says %v, want intent.ErrUnavailable", err)
 	}
 	if err := s.Barrier(t.Context()); !errors.Is(err, intent.ErrUnavailable) {
@@ -36,7 +37,7 @@ func TestReadyMeansApplied(t *testing.T) {
 	for range 16 {
 		wg.Go(func() {
 			for s.Set().Revision() < writes {
-				if _, err := s.Propose(t.Context(), cluster(uniqueName())); err != nil {
+				if _, err := rules.Commit(t.Context(), s, cluster(uniqueName())); err != nil {
 					t.Error(err)
 					return
 				}

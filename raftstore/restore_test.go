@@ -11,6 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -27,7 +28,7 @@ func TestRestoreInParts(t *testing.T) {
 		for i := start; i < min(5000, start+intent.MaxOps); i++ {
 			some = append(some, fmt.Sprintf("c%06d", i))
 		}
-		next, _, err := backup.Apply(cluster(some...))
+		next, _, err := rules.Apply(backup, cluster(some...))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -48,7 +49,7 @@ func TestRestoreInParts(t *testing.T) {
 	}
 	mustClose(t, s)
 	s = mustBeReady(t, c)
-	if diff := cmp.Diff(before, records(t, s.Set().WithoutPendingRestore())[1:]); diff != "" {
+	if diff := cmp.Diff(before, records(t, s.Set().ForBackup())[1:]); diff != "" {
 		t.Errorf("after a restore that was given up (-before +after):\n%s", diff)
 	}
 
@@ -73,7 +74,7 @@ func TestRestoreByFollower(t *testing.T) {
 	large.Ops[0].Object.Metadata.Description = strings.Repeat("x", MaxEntryBytes-1000)
 	mustPropose(t, b, large)
 	backup := mustRead(t, b, mustBackup(t, b))
-	mustPropose(t, b, state.Command{Kind: state.Transact, At: time.Now(), Ops: []intent.Op{{Method: intent.Delete, Path: clusterPath("large")}}})
+	mustPropose(t, b, rules.Command{Kind: rules.Transact, At: time.Now(), Ops: []intent.Op{{Method: intent.Delete, Path: clusterPath("large")}}})
 	if _, err := b.Restore(t.Context(), backup, "", nil); err != nil {
 		t.Fatal(err)
 	}

@@ -15,15 +15,16 @@ import (
 type nodeStatus struct {
 	ID                raft.ServerID      `json:"id"`
 	Address           raft.ServerAddress `json:"address"`
-	Store             string             `json:"store"`             // that it belongs to, or has promised to join
-	Joined            bool               `json:"joined"`            // it has a part of that store's log
-	Leader            raft.ServerAddress `json:"leader"`            // "" when it knows none
-	NotReady          string             `json:"notReady"`          // why it is not ready; "" when it is
-	Revision          intent.Revision    `json:"revision"`          // that it has applied
-	LastIndex         uint64             `json:"lastIndex"`         // of its log
-	Format            intent.Format      `json:"format"`            // the newest that it can read
-	Time              time.Time          `json:"time"`              // its clock's
-	DiskFull          bool               `json:"diskFull"`          // so it takes no writes
+	Store             string             `json:"store"`     // that it belongs to, or has promised to join
+	Joined            bool               `json:"joined"`    // it has a part of that store's log
+	Leader            raft.ServerAddress `json:"leader"`    // "" when it knows none
+	NotReady          string             `json:"notReady"`  // why it is not ready; "" when it is
+	Revision          intent.Revision    `json:"revision"`  // that it has applied
+	LastIndex         uint64             `json:"lastIndex"` // of its log
+	Format            intent.Format      `json:"format"`    // the newest that it can read
+	Time              time.Time          `json:"time"`      // its clock's
+	DiskFull          bool               `json:"diskFull"`  // so it takes no writes
+	Digest            *stateDigest       `json:"digest,omitempty"`
 	WaitsForBootstrap bool               `json:"waitsForBootstrap"` // it does not bootstrap a store itself
 	Replace           bool               `json:"replace"`           // it may replace the member that has its address
 
@@ -35,7 +36,7 @@ func (s *Store) status() nodeStatus {
 	status := nodeStatus{
 		ID: s.transport.NodeID, Address: s.transport.Address, Store: s.transport.StoreID(), Joined: s.hasJoined(), Leader: leader,
 		Revision: s.Set().Revision(), LastIndex: s.raft.LastIndex(), Format: s.config.newestFormat, Time: s.clock.localTime(time.Now()),
-		DiskFull: s.logs.Reserve.IsFull(), WaitsForBootstrap: s.waitsForBootstrap(), Replace: s.config.Replace,
+		DiskFull: s.logs.Reserve.IsFull(), WaitsForBootstrap: s.waitsForBootstrap(), Replace: s.config.Replace, Digest: s.digest.Load(),
 	}
 	if err := s.Available(); err != nil {
 		status.NotReady = err.Error()

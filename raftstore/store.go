@@ -35,6 +35,8 @@ type Store struct {
 	logs        *logstore.DiskWatchdog // on bolt
 	clock       *storeClock            // on logs, for raft
 	fsm         *fsm
+	writer      *state.Writer
+	digest      atomic.Pointer[stateDigest] // the latest one of this node
 	raft        *raft.Raft
 	groupCommit *groupCommit // on raft
 
@@ -86,6 +88,7 @@ func Open(c Config) (*Store, error) {
 	s.running, s.stop = context.WithCancelCause(context.Background())
 	s.fsm = newFSM(s.running, c, s.metrics, s.fail)
 	s.fsm.ready = s.ready
+	s.writer = state.NewWriter(s)
 	if err := s.start(); err != nil {
 		s.stop(err)
 		return nil, fmt.Errorf("open store: %w", err)
@@ -93,7 +96,7 @@ func Open(c Config) (*Store, error) {
 	s.registerGauges()
 	s.background.Go(func() { s.barriers.serve(s.running, s.commitBarrier) })
 	for _, run := range []func(context.Context){
-		s.becomeReady, s.handleFullDisk, s.maintainMembership, s.upgradeFormats, s.watchLeader, s.watchClocks, s.watchOtherStores,
+		s.becomeReady, s.handleFullDisk, s.maintainMembership, s.upgradeFormats, s.watchLeader, s.watchClocks, s.watchOtherStores, s.watchDigests,
 	} {
 		s.background.Go(func() { run(s.running) })
 	}

@@ -15,7 +15,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/raftstore/internal/logstore"
 	"github.com/meshwright/meshwright/raftstore/internal/logstore/logstoretest"
@@ -52,7 +52,7 @@ func TestClosedStore(t *testing.T) {
 	if err := s.Ready(); !errors.Is(err, ErrClosed) {
 		t.Errorf("Ready says %v", err)
 	}
-	if _, err := s.Propose(t.Context(), cluster("b")); !errors.Is(err, intent.ErrUnavailable) {
+	if _, err := rules.Commit(t.Context(), s, cluster("b")); !errors.Is(err, intent.ErrUnavailable) {
 		t.Errorf("Propose says %v, want intent.ErrUnavailable", err)
 	}
 	if err := s.Barrier(t.Context()); !errors.Is(err, intent.ErrUnavailable) {
@@ -74,7 +74,7 @@ func TestCloseUnderLoad(t *testing.T) {
 		wg.Go(func() {
 			for i := 0; ; i++ {
 				name := fmt.Sprintf("w%d-%d", w, i)
-				_, err := s.Propose(t.Context(), cluster(name))
+				_, err := rules.Commit(t.Context(), s, cluster(name))
 				if err != nil {
 					if !errors.Is(err, intent.ErrUnavailable) {
 						t.Error(err)
@@ -143,7 +143,7 @@ func useSuffix(t *testing.T, s *Store) {
 		o.Normalize()
 		return intent.Op{Method: intent.Create, Path: p, Object: o}
 	}
-	mustPropose(t, s, state.Command{Kind: state.Transact, At: time.Now().UTC(), Ops: []intent.Op{
+	mustPropose(t, s, rules.Command{Kind: rules.Transact, At: time.Now().UTC(), Ops: []intent.Op{
 		op(group, &intent.GroupSpec{Namespace: "shop"}),
 		op(group+"/traffic-group-intents/t", &intent.TrafficGroupSpec{}),
 		op(group+"/traffic-group-intents/t/inbound-intents/i", &intent.InboundSpec{App: "web", ServiceName: "web"}),
@@ -178,7 +178,7 @@ func TestCloseWaitsForGoroutines(t *testing.T) {
 	var wg sync.WaitGroup
 	for range 32 {
 		wg.Go(func() {
-			_, err := s.Propose(t.Context(), cluster(uniqueName()))
+			_, err := rules.Commit(t.Context(), s, cluster(uniqueName()))
 			if err := errors.Join(err, s.Barrier(t.Context())); err != nil {
 				t.Error(err)
 			}
@@ -216,7 +216,7 @@ func TestFailedWriteFailsNode(t *testing.T) {
 	if err := s.bolt.Close(); err != nil { // the disk goes away
 		t.Fatal(err)
 	}
-	if _, err := s.Propose(t.Context(), cluster("b")); !errors.Is(err, intent.ErrUnknownOutcome) {
+	if _, err := rules.Commit(t.Context(), s, cluster("b")); !errors.Is(err, intent.ErrUnknownOutcome) {
 		t.Errorf("error %v, want intent.ErrUnknownOutcome", err)
 	}
 	err := waitFailed(t, s)
@@ -226,7 +226,7 @@ func TestFailedWriteFailsNode(t *testing.T) {
 	if got := s.Ready(); got != err {
 		t.Errorf("Ready says %v, want %v", got, err)
 	}
-	if _, err := s.Propose(t.Context(), cluster("c")); !errors.Is(err, intent.ErrUnavailable) {
+	if _, err := rules.Commit(t.Context(), s, cluster("c")); !errors.Is(err, intent.ErrUnavailable) {
 		t.Errorf("error %v, want intent.ErrUnavailable", err)
 	}
 	wait.True(t, "a failed node does not campaign", func() bool { return s.raft.ReloadableConfig().ElectionTimeout > c.ElectionTimeout })
@@ -254,7 +254,7 @@ func TestStalledWriteFailsNode(t *testing.T) {
 	s := mustBeReady(t, c)
 	mustPropose(t, s, cluster("a"))
 	stalls.Store(true)
-	if _, err := s.Propose(t.Context(), cluster("b")); !errors.Is(err, intent.ErrUnknownOutcome) {
+	if _, err := rules.Commit(t.Context(), s, cluster("b")); !errors.Is(err, intent.ErrUnknownOutcome) {
 		t.Errorf("error %v, want intent.ErrUnknownOutcome", err)
 	}
 	if err := waitFailed(t, s); !strings.Contains(err.Error(), "the disk does not answer") {

@@ -39,12 +39,12 @@ func traceParent(span trace.Span) string {
 	return header[traceParentKey]
 }
 
-// startApplySpan starts the span of a command that is applied, if its trace is sampled.
+// startApplySpan starts the span of an outcome that is applied, if its trace is sampled.
 // It returns the context of the span, as the parent of later spans, and a function
 // that ends the span. The entries that a starting node applies again have no spans: their
 // traces are over.
-func (f *fsm) startApplySpan(c state.Command) (parent string, end func(intent.Revision)) {
-	if c.TraceParent == "" {
+func (f *fsm) startApplySpan(o *state.Outcome) (parent string, end func(intent.Revision)) {
+	if o.TraceParent == "" {
 		return "", func(intent.Revision) {}
 	}
 	select {
@@ -52,7 +52,7 @@ func (f *fsm) startApplySpan(c state.Command) (parent string, end func(intent.Re
 	default:
 		return "", func(intent.Revision) {}
 	}
-	ctx := propagation.TraceContext{}.Extract(context.Background(), propagation.MapCarrier{traceParentKey: c.TraceParent})
+	ctx := propagation.TraceContext{}.Extract(context.Background(), propagation.MapCarrier{traceParentKey: o.TraceParent})
 	_, span := startSpan(ctx, "apply")
 	return traceParent(span), func(revision intent.Revision) {
 		span.SetAttributes(attribute.Int64("meshwright.revision", int64(revision)))

@@ -47,5 +47,6 @@ func (s *Store) upgradeFormat(ctx context.Context) error {
 	if format <= s.Set().Format() {
 		return nil
 	}
-	return s.proposeInternal(ctx, state.Command{Kind: state.Upgrade, Format: format})
+	_, err = s.submitOutcome(ctx, &state.Outcome{Format: format})
+	return err
 }

@@ -18,6 +18,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/golden"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
@@ -155,12 +156,12 @@ func writeRelease(t *testing.T, dir string) {
 
 // fleet returns testdata/fleet.yaml as commands, a second apart, and one command of each
 // other kind. Add new kinds here if they leave something in the Set.
-func fleet(t *testing.T) []state.Command {
+func fleet(t *testing.T) []rules.Command {
 	t.Helper()
 	text := []byte(testfile.Read(t, "testdata/fleet.yaml"))
 	at := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
-	var out []state.Command
-	add := func(c state.Command) {
+	var out []rules.Command
+	add := func(c rules.Command) {
 		at = at.Add(time.Second)
 		c.At, c.By = at, "ann"
 		out = append(out, c)
@@ -183,21 +184,21 @@ func fleet(t *testing.T) []state.Command {
 		if err := o.Validate(); err != nil {
 			t.Fatal(err)
 		}
-		add(state.Command{Kind: state.Transact, ID: fmt.Sprint("key-", i), Ops: []intent.Op{{Method: intent.Put, Path: o.Path, Object: o}}})
+		add(rules.Command{Kind: rules.Transact, ID: fmt.Sprint("key-", i), Ops: []intent.Op{{Method: intent.Put, Path: o.Path, Object: o}}})
 		if o.Kind() == intent.KindCluster {
-			add(state.Command{Kind: state.Acknowledge, Acknowledgments: []intent.Acknowledgment{{Cluster: o.Path, Type: "networking.istio.io/v1/Gateway", Version: "v1", Revision: 3, At: at}}})
+			add(rules.Command{Kind: rules.Acknowledge, Acknowledgments: []intent.Acknowledgment{{Cluster: o.Path, Type: "networking.istio.io/v1/Gateway", Version: "v1", Revision: 3, At: at}}})
 		}
 	}
-	add(state.Command{Kind: state.Quarantine, Quarantine: &state.QuarantineChange{Cluster: intent.ClusterPath("edge", "stolen")}})
-	add(state.Command{Kind: state.Acquire, Lease: &intent.Lease{Name: "deploy", Holder: "pipeline", Duration: "1m"}})
-	add(state.Command{
-		Kind: state.Transact,
+	add(rules.Command{Kind: rules.Quarantine, Quarantine: &rules.QuarantineChange{Cluster: intent.ClusterPath("edge", "stolen")}})
+	add(rules.Command{Kind: rules.Acquire, Lease: &intent.Lease{Name: "deploy", Holder: "pipeline", Duration: "1m"}})
+	add(rules.Command{
+		Kind: rules.Transact,
 		Ops:  []intent.Op{{Method: intent.Delete, Path: "/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/pay"}},
-		Rollout: &state.RolloutPlan{
+		Rollout: &rules.RolloutPlan{
 			Strategy: waves.Strategy{Waves: []waves.Wave{{Percent: 50}}, Soak: "1m"},
 			Steps:    []waves.Step{{Wave: 1, Clusters: []string{"edge/a"}}, {Wave: 2, Clusters: []string{"edge/b"}}},
 		},
 	})
-	add(state.Command{Kind: state.Transact, Ops: []intent.Op{{Method: intent.Delete, Path: intent.ClusterPath("edge", "gone")}}})
+	add(rules.Command{Kind: rules.Transact, Ops: []intent.Op{{Method: intent.Delete, Path: intent.ClusterPath("edge", "gone")}}})
 	return out
 }

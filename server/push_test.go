@@ -8,7 +8,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/fleettest"
-	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/internal/testing/xdstest"
 	"github.com/meshwright/meshwright/snapshot"
@@ -145,7 +145,7 @@ func TestQuarantinedClusterKeepsItsConfiguration(t *testing.T) {
 	c := h.connect(t, "a.example:15010")
 	c.Ask(virtualServices)
 	c.Ack(c.Next())
-	if err := m.Run(state.Command{Kind: state.Quarantine, At: time.Now(), Quarantine: &state.QuarantineChange{Cluster: clusterPath("a")}}); err != nil {
+	if err := m.Run(rules.Command{Kind: rules.Quarantine, At: time.Now(), Quarantine: &rules.QuarantineChange{Cluster: clusterPath("a")}}); err != nil {
 		t.Fatal(err)
 	}
 	for range 2 {
@@ -163,7 +163,7 @@ func TestQuarantinedClusterKeepsItsConfiguration(t *testing.T) {
 func TestSnapshotOfEndedQuarantine(t *testing.T) {
 	behind, ahead := newStore(t), newStore(t)
 	change := func(m *memoryStore, isRelease bool) {
-		if err := m.Run(state.Command{Kind: state.Quarantine, At: time.Now(), Quarantine: &state.QuarantineChange{Cluster: clusterPath("a"), IsRelease: isRelease}}); err != nil {
+		if err := m.Run(rules.Command{Kind: rules.Quarantine, At: time.Now(), Quarantine: &rules.QuarantineChange{Cluster: clusterPath("a"), IsRelease: isRelease}}); err != nil {
 			t.Fatal(err)
 		}
 	}

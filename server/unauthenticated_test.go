@@ -18,7 +18,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/fleettest"
-	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/internal/testing/xdstest"
 )
@@ -85,7 +85,7 @@ func TestStrangerLearnsNoClusters(t *testing.T) {
 	for _, h := range []secureServer{patient, g} {
 		h.store.apply(t, openCluster(t, "b"), openCluster(t, "c"))
 		h.putToken(t, "b", "key")
-		if err := h.store.Run(state.Command{Kind: state.Quarantine, At: time.Now(), Quarantine: &state.QuarantineChange{Cluster: clusterPath("c")}}); err != nil {
+		if err := h.store.Run(rules.Command{Kind: rules.Quarantine, At: time.Now(), Quarantine: &rules.QuarantineChange{Cluster: clusterPath("c")}}); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -9,7 +9,7 @@ import (
 	networking "istio.io/api/networking/v1alpha3"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/testing/xdstest"
 	"github.com/meshwright/meshwright/snapshot"
 )
@@ -116,7 +116,7 @@ func TestReconnectInSteps(t *testing.T) {
 			stored := intent.Acknowledgment{Cluster: clusterPath("a"), Type: routes.typeName(), Version: routes.nonce, Revision: m.Set().Revision()}
 			moveTo("v2")
 			if isRestarted {
-				if err := m.Run(state.Command{Kind: state.Acknowledge, Acknowledgments: []intent.Acknowledgment{stored}}); err != nil {
+				if err := m.Run(rules.Command{Kind: rules.Acknowledge, Acknowledgments: []intent.Acknowledgment{stored}}); err != nil {
 					t.Fatal(err)
 				}
 				h = startServer(t, m, delays, func(c *Config) { c.PreviousSnapshot = c.Snapshots.(*snapshot.Cache).AcknowledgedSnapshot })

@@ -10,15 +10,15 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/routing"
 	"github.com/meshwright/meshwright/internal/fleettest"
-	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
 func toggleQuarantine(t *testing.T, m *fleettest.MemoryStore, cluster intent.Path) {
 	t.Helper()
-	change := &state.QuarantineChange{Cluster: cluster, IsRelease: m.Set().IsQuarantined(cluster)}
-	if err := m.Run(state.Command{Kind: state.Quarantine, At: time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC), Quarantine: change}); err != nil {
+	change := &rules.QuarantineChange{Cluster: cluster, IsRelease: m.Set().IsQuarantined(cluster)}
+	if err := m.Run(rules.Command{Kind: rules.Quarantine, At: time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC), Quarantine: change}); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -138,7 +138,7 @@ func TestQuarantineLeavesNames(t *testing.T) {
 	inbound := fleettest.InboundSpec(0)
 	inbound.ExternalSupport, inbound.ExternalName = true, "shop.example"
 	m.MustApply(t, append(fleettest.GroupOps(t, 0, place(0, 1, 2)), append(fleettest.ServiceOps(t, 0, 0), fleettest.PutOp(t, fleettest.InboundPath(0, 0), inbound))...)...)
-	if err := m.Run(state.Command{Kind: state.Acknowledge, Acknowledgments: []intent.Acknowledgment{{Cluster: fleettest.ClusterPath(3), Type: "t", Version: "v"}}}); err != nil {
+	if err := m.Run(rules.Command{Kind: rules.Acknowledge, Acknowledgments: []intent.Acknowledgment{{Cluster: fleettest.ClusterPath(3), Type: "t", Version: "v"}}}); err != nil {
 		t.Fatal(err)
 	}
 	m.MustApply(t, fleettest.PutOp(t, fleettest.GroupPath(0), place(0, 1)))

@@ -17,6 +17,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent/routing"
 	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/admission"
 	"github.com/meshwright/meshwright/snapshot/affected"
@@ -73,12 +74,12 @@ func (o retentionOps) fleet(confirmed ...int) *fleettest.MemoryStore {
 	m := fleettest.Fleet(o.t, 4)
 	m.MustApply(o.t, o.cluster(0), o.cluster(1), o.cluster(2), o.cluster(3), o.inbound(), o.split("v1"))
 	for _, i := range confirmed {
-		o.run(m, state.Command{Kind: state.Acknowledge, Acknowledgments: []intent.Acknowledgment{{Cluster: fleettest.ClusterPath(i), Type: intent.BundleType, Revision: 1}}})
+		o.run(m, rules.Command{Kind: rules.Acknowledge, Acknowledgments: []intent.Acknowledgment{{Cluster: fleettest.ClusterPath(i), Type: intent.BundleType, Revision: 1}}})
 	}
 	return m
 }
 
-func (o retentionOps) run(m *fleettest.MemoryStore, c state.Command) {
+func (o retentionOps) run(m *fleettest.MemoryStore, c rules.Command) {
 	o.t.Helper()
 	if c.At = fleettest.Epoch; m.Run(c) != nil {
 		o.t.Fatal(m.Run(c))
@@ -86,17 +87,17 @@ func (o retentionOps) run(m *fleettest.MemoryStore, c state.Command) {
 }
 
 // rolloutOf returns a command that gives some operations to one cluster after the other.
-func rolloutOf(clusters []int, ops ...intent.Op) state.Command {
-	plan := &state.RolloutPlan{}
+func rolloutOf(clusters []int, ops ...intent.Op) rules.Command {
+	plan := &rules.RolloutPlan{}
 	for _, i := range clusters {
 		plan.Steps = append(plan.Steps, waves.Step{Wave: 1, Clusters: []string{fleettest.ClusterPath(i).ClusterName()}})
 	}
-	return state.Command{Kind: state.Transact, At: fleettest.Epoch, Ops: ops, Rollout: plan}
+	return rules.Command{Kind: rules.Transact, At: fleettest.Epoch, Ops: ops, Rollout: plan}
 }
 
 // rolloutAction returns a command for the oldest active rollout.
-func rolloutAction(set *state.Set, action waves.Action) state.Command {
-	return state.Command{Kind: state.ControlRollout, At: fleettest.Epoch, Control: &state.RolloutControl{Rollout: set.ActiveRollouts()[0].Path, Action: action}}
+func rolloutAction(set *state.Set, action waves.Action) rules.Command {
+	return rules.Command{Kind: rules.ControlRollout, At: fleettest.Epoch, Control: &rules.RolloutControl{Rollout: set.ActiveRollouts()[0].Path, Action: action}}
 }
 
 // serverNames lists the host, port and subset of each call that the east-west gateway of a snapshot takes.
@@ -301,7 +302,7 @@ func TestRetainedRoutesOfRestore(t *testing.T) {
 	backup := m.Set()
 	m.MustApply(t, o.split("v2"))
 	m.MustApply(t, o.split("v3"))
-	o.run(m, state.Command{Kind: state.Restore, Part: &state.RestorePart{Restore: "r", Last: true, Records: slices.Collect(m.Set().RecordsToRestore(backup))}})
+	o.run(m, rules.Command{Kind: rules.Restore, Backup: backup})
 	if diff := cmp.Diff([]string{"c0 takes [svc0:80 svc0:80/version-v1 svc0:80/version-v2 svc0:80/version-v3] from [c1]"}, describeServers(m)); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
@@ -311,7 +312,7 @@ func TestRetainedRoutesOfRestore(t *testing.T) {
 // nor the warnings list the shops, and a new shop is still built for itself and the data centers alone.
 func TestRetentionsOfChain(t *testing.T) {
 	chain := fleettest.Chain{Shops: 200, HasTrustDomains: true}
-	m, acknowledge := fleettest.Shops(t, chain), state.Command{Kind: state.Acknowledge}
+	m, acknowledge := fleettest.Shops(t, chain), rules.Command{Kind: rules.Acknowledge}
 	for i := range chain.Shops {
 		acknowledge.Acknowledgments = append(acknowledge.Acknowledgments, intent.Acknowledgment{Cluster: fleettest.ShopPath(i), Type: intent.BundleType})
 	}
@@ -342,7 +343,7 @@ func TestRetentionsOfChain(t *testing.T) {
 }
 
 // randomCommand returns a command that is likely to remove routes, or to end a retention.
-func (o retentionOps) randomCommand(rt *rapid.T, set *state.Set) state.Command {
+func (o retentionOps) randomCommand(rt *rapid.T, set *state.Set) rules.Command {
 	some := func(label string) []int {
 		return rapid.SliceOfNDistinct(rapid.IntRange(0, 3), 1, 3, rapid.ID).Draw(rt, label)
 	}
@@ -362,7 +363,7 @@ func (o retentionOps) randomCommand(rt *rapid.T, set *state.Set) state.Command {
 		ops = append(ops, o.deny(some("denied")...))
 	case 7:
 		if all := slices.Collect(set.List(intent.KindRetention, "")); len(all) > 0 {
-			return state.Command{Kind: state.Transact, Ops: []intent.Op{fleettest.RemoveOp(rapid.SampledFrom(all).Draw(rt, "ended").Path)}}
+			return rules.Command{Kind: rules.Transact, Ops: []intent.Op{fleettest.RemoveOp(rapid.SampledFrom(all).Draw(rt, "ended").Path)}}
 		}
 	case 8:
 		if len(set.ActiveRollouts()) > 0 {
@@ -372,7 +373,7 @@ func (o retentionOps) randomCommand(rt *rapid.T, set *state.Set) state.Command {
 	default:
 		ops = randomTransaction(o.t, rt, set)
 	}
-	return state.Command{Kind: state.Transact, At: fleettest.Epoch, Ops: ops}
+	return rules.Command{Kind: rules.Transact, At: fleettest.Epoch, Ops: ops}
 }
 
 // TestRetentionsOfRandomHistories checks for random commands that a Cache which follows them equals a new one,
@@ -390,7 +391,7 @@ func TestRetentionsOfRandomHistories(t *testing.T) {
 			if m.Run(c) != nil || m.Set() == old {
 				continue
 			}
-			if c.Kind == state.ControlRollout {
+			if c.Kind == rules.ControlRollout {
 				c = rolloutAction(plain.Set(), c.Control.Action)
 			}
 			if err := plain.Run(c); err != nil && c.Ops[0].Path.Kind() != intent.KindRetention {

@@ -1,7 +1,6 @@
 package snapshot
 
 import (
-	"reflect"
 	"slices"
 	"sync"
 
@@ -118,23 +117,11 @@ func splitSorted(a, b []string) (onlyA, both, onlyB []string) {
 // stagedChanges returns the changes between two results of [state.Set.ForCluster], given those of
 // the store. A rollout that is in both changes nothing, unless a write has amended it.
 func stagedChanges(was, is *state.Set, changes []state.Change) []state.Change {
-	var paths []intent.Path
-	for _, pair := range [][2]*state.Set{{was, is}, {is, was}} {
-		for rollout, changed := range pair[0].StagedPaths() {
-			if pair[1].PatchOf(rollout) == nil || !reflect.DeepEqual(opsOf(was, rollout), opsOf(is, rollout)) {
-				paths = append(paths, changed...)
-			}
-		}
-	}
-	staged := was.ChangesTo(is, paths)
+	staged := was.ChangesTo(is, was.RolloutPathsApart(is))
 	for i, c := range staged {
 		if c.Path.Kind() == intent.KindGroup {
 			staged[i].Old = nil // even with the same spec, its hosts may have other addresses
 		}
 	}
 	return append(staged, changes...)
-}
-
-func opsOf(set *state.Set, rollout intent.Path) []intent.Op {
-	return set.Get(rollout).Spec.(*intent.RolloutSpec).Ops
 }

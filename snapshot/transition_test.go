@@ -7,7 +7,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/internal/fleettest"
-	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/rules"
 )
 
 // TestTransitionsIgnoreFleet checks that a write during a rollout does not visit the rollout's clusters.
@@ -20,7 +20,7 @@ func TestTransitionsIgnoreFleet(t *testing.T) {
 		}
 		slices.Sort(step.Clusters)
 		ops := []intent.Op{fleettest.RemoveOp(fleettest.ChainInbound("local-0") + "/clients/local-1")}
-		if err := store.Run(state.Command{Kind: state.Transact, Ops: ops, Rollout: &state.RolloutPlan{Steps: []waves.Step{step}}}); err != nil {
+		if err := store.Run(rules.Command{Kind: rules.Transact, Ops: ops, Rollout: &rules.RolloutPlan{Steps: []waves.Step{step}}}); err != nil {
 			t.Fatal(err)
 		}
 		old := store.Set()

@@ -32,7 +32,6 @@ type Acknowledgment struct {
 
 	Facts *ClusterFacts `json:"facts,omitempty"` // for the type [FactsType]
 
-	Claim *ClaimStatus `json:"claim,omitempty"` // for the type [ClaimType]
 }
 
 // BundleType is the type of the acknowledgment for a whole bundle.

@@ -2,11 +2,10 @@ package intent
 
 import "time"
 
-// ClaimType is the type of the acknowledgment that stores a [ClaimStatus].
-const ClaimType = "claim"
-
 // ClaimStatus is the outcome of an installer's last claim. A claim is the record that an installer sends for its cluster.
 type ClaimStatus struct {
+	Cluster Path `json:"cluster"`
+
 	// Ignored maps each field that was not written to the [ClusterSpec.FieldDigest] of its claimed value.
 	Ignored map[string]string `json:"ignored,omitempty"`
 

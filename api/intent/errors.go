@@ -21,9 +21,6 @@ var (
 	// whether it was applied or will be. Read before trying again, or try again
 	// with a condition or an idempotency key.
 	ErrUnknownOutcome = errors.New("outcome unknown: the change may have been applied or not, read before trying again")
-
-	// ErrTooLarge means that the command is larger than a log entry may be.
-	ErrTooLarge = errors.New("the change is too large for one log entry: split it")
 )
 
 // ErrorKind is the reason for an [Error]. The REST API maps it to a status

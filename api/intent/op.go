@@ -59,6 +59,15 @@ func decodeOp[Raw ~[]byte](op *Op, data []byte, decode func([]byte, any) error) 
 	return err
 }
 
+// PathsOf returns the path of each operation.
+func PathsOf(ops []Op) []Path {
+	paths := make([]Path, len(ops))
+	for i, op := range ops {
+		paths[i] = op.Path
+	}
+	return paths
+}
+
 // Effect is the outcome of one operation for its object.
 type Effect string
 

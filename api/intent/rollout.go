@@ -9,7 +9,7 @@ import (
 )
 
 // RolloutSpec is a change that clusters get in waves. Until the last wave has confirmed it, the
-// stored objects stay as they are, and state.Set.ForCluster applies the operations on top of
+// stored objects stay as they are, and state.Set.ForCluster applies the resolved change on top of
 // them. So all clusters get later writes, and a rollback has nothing to undo.
 type RolloutSpec struct {
 	Strategy waves.Strategy `json:"strategy"`
@@ -26,10 +26,23 @@ type RolloutSpec struct {
 
 	// Ops have no conditions, and lose their objects when the rollout ends.
 	Ops []Op `json:"ops"`
+	// Resolved is the effect of Ops on the stored objects. It is nil once the rollout has ended.
+	Resolved *ResolvedChange `json:"resolved,omitempty"`
+
 	// ReservedVIPs are the addresses of the hosts that the change adds.
 	ReservedVIPs map[string]VIP `json:"reservedVips,omitempty"`
 	// KnownFailures has, by provider/cluster, the objects that had failed before the start.
 	KnownFailures map[string]Failures `json:"knownFailures,omitempty"`
+}
+
+// ResolvedChange is a validated change, which can be applied without evaluating any rule. It is immutable, and
+// all versions of a rollout with the same change share one value.
+type ResolvedChange struct {
+	// Ops contains a PUT with the finished object, or a DELETE, for each object that changes.
+	Ops []Op `json:"ops"`
+
+	// Keys is the write set of the change, as a state.Keys.
+	Keys []uint64 `json:"keys"`
 }
 
 // Failures are the objects that the installer and the agent of a cluster complain of.

@@ -107,8 +107,6 @@ func From(err error) *Problem {
 		return Unavailable(10, "this node's disk is full, and nothing was changed: make room there, or write through another node")
 	case errors.Is(err, intent.ErrUnavailable):
 		return Unavailable(1, "the store can't take the request now, and nothing was changed: send it again")
-	case errors.Is(err, intent.ErrTooLarge):
-		return New(http.StatusRequestEntityTooLarge, "the change is too large for one entry of the log: split it")
 	case errors.Is(err, intent.ErrUnknownOutcome):
 		p = Unavailable(1, "the write may or may not have been carried out: read before you write again, or repeat it with the same Idempotency-Key")
 		p.Outcome = "unknown"

@@ -10,12 +10,7 @@ type Restore struct {
 	Replaced int             `json:"replaced"`
 	Deleted  int             `json:"deleted"`
 
-	// The clusters whose objects go back to those of the backup. A store that the backup is not from
-	// does not know which objects they have, and lists none.
-	Held          []string       `json:"held,omitempty"`     // their agents or installers keep the newer objects
-	Reverted      []string       `json:"reverted,omitempty"` // they have neither, and lose them at once
-	ClusterGroups []ClusterGroup `json:"clusterGroups,omitempty"`
-
+	Warnings          []string `json:"warnings,omitempty"`
 	NeedsConfirmation []string `json:"needsConfirmation,omitempty"` // of a dry run, as in a Preview
 }
 

@@ -99,26 +99,23 @@ type changedObjectsCache struct {
 }
 
 type changedObjects struct {
-	rollout   *intent.Object
-	patch     *state.Patch
+	revision  intent.Revision
 	byCluster func() map[intent.Path]map[response.ObjectRef]bool
 }
 
-// of returns the objects that a rollout changes, by cluster. They are generated again after each action on
-// the rollout, and after each write that concerns it.
+// of returns the objects that a rollout changes, by cluster. They are generated again for each revision.
 func (c *changedObjectsCache) of(set *state.Set, rollout *intent.Object) map[intent.Path]map[response.ObjectRef]bool {
 	staged := set.WithRollout(rollout)
 	c.mu.Lock()
 	known := c.byRollout[rollout.Path]
-	if known == nil || known.rollout != rollout || known.patch != staged.PatchOf(rollout.Path) {
-		known = &changedObjects{rollout, staged.PatchOf(rollout.Path), sync.OnceValue(func() map[intent.Path]map[response.ObjectRef]bool {
-			return snapshot.ChangedObjects(set, staged, set.ChangesTo(staged, staged.StagedPaths()[rollout.Path]))
+	if known == nil || known.revision != set.Revision() {
+		known = &changedObjects{set.Revision(), sync.OnceValue(func() map[intent.Path]map[response.ObjectRef]bool {
+			return snapshot.ChangedObjects(set, staged, set.ChangesTo(staged, set.RolloutPathsApart(staged)))
 		})}
 		if c.byRollout == nil {
 			c.byRollout = map[intent.Path]*changedObjects{}
 		}
-		active := set.ActiveRollouts()
-		maps.DeleteFunc(c.byRollout, func(_ intent.Path, old *changedObjects) bool { return !slices.Contains(active, old.rollout) })
+		maps.DeleteFunc(c.byRollout, func(_ intent.Path, old *changedObjects) bool { return old.revision < set.Revision() })
 		c.byRollout[rollout.Path] = known
 	}
 	c.mu.Unlock()

@@ -14,6 +14,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/clusters/doctor"
 	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/golden"
 )
@@ -58,7 +59,7 @@ func report(cluster intent.Path, facts *intent.ClusterFacts, at time.Time) []int
 
 func acknowledge(t testing.TB, m *fleettest.MemoryStore, acknowledgments ...intent.Acknowledgment) {
 	t.Helper()
-	if err := m.Run(state.Command{Kind: state.Acknowledge, At: fleettest.Epoch, Acknowledgments: acknowledgments}); err != nil {
+	if err := m.Run(rules.Command{Kind: rules.Acknowledge, At: fleettest.Epoch, Acknowledgments: acknowledgments}); err != nil {
 		t.Fatal(err)
 	}
 }

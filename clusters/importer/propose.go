@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/generate"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -107,7 +108,7 @@ func (c *Cluster) match(namespace string, g guess, known map[string][]*candidate
 		}
 		ops = append(ops, intent.Op{Method: intent.Put, Path: object.Path, Object: &object, State: d.State})
 	}
-	set, _, err := set.Apply(state.Command{Kind: state.Transact, Ops: ops})
+	set, _, err := rules.Apply(set, rules.Command{Kind: rules.Transact, Ops: ops})
 	if err != nil {
 		return nil, false
 	}

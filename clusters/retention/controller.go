@@ -13,13 +13,14 @@ import (
 	"github.com/meshwright/meshwright/clusters/delivery"
 	"github.com/meshwright/meshwright/clusters/rollout"
 	"github.com/meshwright/meshwright/internal/backoff"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
 // Store is the replicated store.
 type Store interface {
 	Set() *state.Set
-	Propose(context.Context, state.Command) (state.Result, error)
+	state.Updater
 }
 
 // Config configures a Controller.
@@ -93,8 +94,8 @@ func (c *Controller) check(ctx context.Context) {
 	if len(ops) == 0 {
 		return
 	}
-	command := state.Command{Kind: state.Transact, At: now.Truncate(time.Millisecond), By: rollout.Author, Ops: ops}
-	if _, err := c.config.Store.Propose(ctx, command); err != nil && ctx.Err() == nil {
+	command := rules.Command{Kind: rules.Transact, At: now.Truncate(time.Millisecond), By: rollout.Author, Ops: ops}
+	if _, err := rules.Commit(ctx, c.config.Store, command); err != nil && ctx.Err() == nil {
 		c.config.Logger.Warn("retained routes could not be removed, the leader will try again", "error", err.Error())
 	}
 }

@@ -1,7 +1,6 @@
 package retention
 
 import (
-	"context"
 	"log/slog"
 	"testing"
 	"time"
@@ -11,7 +10,7 @@ import (
 	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/clusters/delivery"
 	"github.com/meshwright/meshwright/internal/fleettest"
-	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/testing/background"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/snapshot"
@@ -27,10 +26,6 @@ type rig struct {
 	now        time.Time
 	snapshots  *snapshot.Cache
 	controller *Controller
-}
-
-func (r *rig) Propose(_ context.Context, c state.Command) (state.Result, error) {
-	return state.Result{}, r.Run(c)
 }
 
 func newRig(t *testing.T) *rig {
@@ -54,7 +49,7 @@ func (r *rig) place(server int, clients ...int) intent.Op {
 	return fleettest.PutOp(r.t, fleettest.GroupPath(0), spec)
 }
 
-func (r *rig) run(c state.Command) {
+func (r *rig) run(c rules.Command) {
 	r.t.Helper()
 	c.At = r.now
 	if err := r.Run(c); err != nil {
@@ -71,7 +66,7 @@ func (r *rig) confirm(i int) {
 		version, _ := summary.XDSVersion(typ.ID)
 		all = append(all, intent.Acknowledgment{Cluster: summary.Cluster, Type: typ.GroupKind(), Version: version, Revision: summary.Revision, At: r.now})
 	}
-	r.run(state.Command{Kind: state.Acknowledge, Acknowledgments: all})
+	r.run(rules.Command{Kind: rules.Acknowledge, Acknowledgments: all})
 }
 
 // expect checks the retentions now and after some time, and then counts them.
@@ -116,10 +111,10 @@ func TestRetentionEndsAtLimit(t *testing.T) {
 // although they have their current configuration, and that the time begins at the rollout's end.
 func TestRetentionOutlastsRollout(t *testing.T) {
 	r := newRig(t)
-	plan := &state.RolloutPlan{Steps: []waves.Step{{Wave: 1, Clusters: []string{"edge/c0", "edge/c4"}}}}
-	r.run(state.Command{Kind: state.Transact, Ops: []intent.Op{r.place(4, 1, 2, 3)}, Rollout: plan})
+	plan := &rules.RolloutPlan{Steps: []waves.Step{{Wave: 1, Clusters: []string{"edge/c0", "edge/c4"}}}}
+	r.run(rules.Command{Kind: rules.Transact, Ops: []intent.Op{r.place(4, 1, 2, 3)}, Rollout: plan})
 	r.expect("during the rollout", 2*intent.RetentionLimit, 1)
-	r.run(state.Command{Kind: state.ControlRollout, Control: &state.RolloutControl{Rollout: r.Set().ActiveRollouts()[0].Path, Action: waves.Promote}})
+	r.run(rules.Command{Kind: rules.ControlRollout, Control: &rules.RolloutControl{Rollout: r.Set().ActiveRollouts()[0].Path, Action: waves.Promote}})
 	r.expect("after the rollout", intent.RetentionLimit-1, 1)
 	r.expect("at the limit", 1, 0)
 }

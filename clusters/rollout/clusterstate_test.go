@@ -10,7 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/clusters/delivery"
 	"github.com/meshwright/meshwright/internal/fleettest"
-	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -56,7 +56,7 @@ func TestRolloutState(t *testing.T) {
 		store, strategy := fleettest.Fleet(t, 2), firstWave("c0")
 		report := func(a intent.Acknowledgment, at time.Duration) {
 			a.Cluster, a.At = cluster, fleettest.Epoch.Add(at)
-			if err := store.Run(state.Command{Kind: state.Acknowledge, Acknowledgments: []intent.Acknowledgment{a}}); err != nil {
+			if err := store.Run(rules.Command{Kind: rules.Acknowledge, Acknowledgments: []intent.Acknowledgment{a}}); err != nil {
 				t.Fatal(err)
 			}
 		}

@@ -3,6 +3,7 @@ package rollout
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"reflect"
@@ -17,6 +18,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/clusters/delivery"
 	"github.com/meshwright/meshwright/internal/backoff"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/affected"
 )
@@ -25,7 +27,7 @@ import (
 type Store interface {
 	Set() *state.Set
 	Since(intent.Revision) ([]state.Transaction, bool)
-	Propose(context.Context, state.Command) (state.Result, error)
+	state.Updater
 }
 
 // Config configures a Controller.
@@ -91,7 +93,7 @@ func (c *Controller) check(ctx context.Context) {
 			continue // the clusters would seem to be in sync
 		}
 		if d := c.decide(ctx, set, o, c.watches[o.Path]); d.Action != "" {
-			c.act(ctx, set, o, d)
+			c.act(ctx, o, d)
 		}
 	}
 }
@@ -169,20 +171,26 @@ func (c *Controller) applyMetric(ctx context.Context, r *intent.RolloutSpec, w *
 }
 
 // act proposes a decision. If that fails, the next check decides again.
-func (c *Controller) act(ctx context.Context, set *state.Set, o *intent.Object, d Decision) {
-	command := state.Command{Kind: state.ControlRollout, At: time.Now().Truncate(time.Millisecond), By: Author}
-	if NeedsGrants(o.Spec.(*intent.RolloutSpec), d.Action) { // they also depend on clusters
-		if reason := LostGrant(ctx, set, o); reason != "" {
-			d = Decision{waves.Abort, reason}
-		} else {
-			command.GrantsAt = new(set.Revision())
+func (c *Controller) act(ctx context.Context, o *intent.Object, d Decision) {
+	_, err := c.config.Store.Update(ctx, state.NormalPriority, func(set *state.Set) (*state.Outcome, error) {
+		if set.Get(o.Path) != o {
+			return nil, errors.New("the rollout has changed since it was checked")
 		}
-	}
-	if ctx.Err() != nil { // an interrupted check must not abort the rollout
+		if NeedsGrants(o.Spec.(*intent.RolloutSpec), d.Action) { // they also depend on clusters
+			if reason := LostGrant(ctx, set, o); reason != "" {
+				d = Decision{waves.Abort, reason}
+			}
+		}
+		control := &rules.RolloutControl{Rollout: o.Path, Action: d.Action, Reason: d.Reason}
+		decided, err := rules.Decide(set, rules.Command{Kind: rules.ControlRollout, At: time.Now().Truncate(time.Millisecond), By: Author, Control: control})
+		if err != nil {
+			return nil, err
+		}
+		return decided.Outcome, nil
+	})
+	if ctx.Err() != nil {
 		return
 	}
-	command.Control = &state.RolloutControl{Rollout: o.Path, Action: d.Action, Reason: d.Reason, IfMatch: []string{o.Metadata.ResourceVersion}}
-	_, err := c.config.Store.Propose(ctx, command)
 	log := c.config.Logger.With("rollout", o.Path.Name(), "reason", d.Reason)
 	switch {
 	case err != nil:

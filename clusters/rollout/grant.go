@@ -11,7 +11,7 @@ import (
 )
 
 // NeedsGrants reports whether an action would go on with the change of a tenant. Its proposer must then
-// call [LostGrant], and name the revision of that check in [state.Command.GrantsAt].
+// call [LostGrant].
 func NeedsGrants(r *intent.RolloutSpec, action waves.Action) bool {
 	isUnderWay := !r.Progress.Phase.IsFinal() && r.Progress.Phase != waves.RollingBack
 	return r.Confined && isUnderWay && (action == waves.Promote || action == waves.Resume)
@@ -48,7 +48,7 @@ func (g *grantWatch) lostGrant(ctx context.Context, set *state.Set, rollout *int
 		return reason
 	}
 	*g = grantWatch{}
-	for _, project := range state.GrantingProjects(rollout.Spec.(*intent.RolloutSpec).Ops) {
+	for _, project := range grant.GrantingProjects(rollout.Spec.(*intent.RolloutSpec).Ops) {
 		(*g)[project] = set.Get(project)
 	}
 	return ""

@@ -10,6 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -20,7 +21,7 @@ const oldServer, newServer, modelClusters = 0, 3, 4
 type world struct {
 	set     *state.Set
 	edges   [modelClusters]edge
-	pending *state.Command // that a leader has decided on, and that may be committed at any later time
+	pending *rules.Command // that a leader has decided on, and that may be committed at any later time
 	path    string         // how the world came about
 }
 
@@ -86,10 +87,10 @@ func (m *explorer) successors(w world) (out []world) {
 		}
 	}
 	for _, action := range []waves.Action{waves.Pause, waves.Resume, waves.Abort} {
-		add(string(action), func(w *world) { w.set, _, _ = w.set.Apply(control(w.set, m.rollout, action)) })
+		add(string(action), func(w *world) { w.set, _, _ = rules.Apply(w.set, control(w.set, m.rollout, action)) })
 	}
 	if w.pending != nil {
-		next, _, err := w.set.Apply(*w.pending)
+		next, _, err := rules.Apply(w.set, *w.pending)
 		if (err != nil) != m.isStale(w) {
 			m.Fatalf("a decision must count exactly if the rollout has not moved since, got %v after %s", err, w.path)
 		}

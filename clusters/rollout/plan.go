@@ -74,13 +74,6 @@ func Plan(ctx context.Context, old, next *state.Set, changes []state.Change, s *
 	if err != nil || len(change.clusters) == 0 {
 		return nil, nil, err
 	}
-	var paths []intent.Path
-	for _, c := range changes {
-		paths = append(paths, c.Path)
-	}
-	if err := change.checkOverlap(old, intent.ProjectsOf(paths), old.ActiveRollouts()); err != nil {
-		return nil, nil, err
-	}
 	chosen, err := change.chooseWaves(old, s.Waves)
 	if err != nil {
 		return nil, nil, err
@@ -106,14 +99,14 @@ func withoutFailover(all []traffic.Dependency) []traffic.Dependency {
 // stagedChange returns the Set with the change of an active rollout, and the differences.
 func stagedChange(set *state.Set, rollout *intent.Object) (*state.Set, []state.Change) {
 	next := set.WithRollout(rollout)
-	return next, set.ChangesTo(next, next.StagedPaths()[rollout.Path])
+	return next, set.ChangesTo(next, set.RolloutPathsApart(next))
 }
 
-// checkOverlap refuses a change of some projects that affects a service which another rollout affects,
-// too. The order of each holds only without the other.
-func (i *impact) checkOverlap(set *state.Set, projects []intent.Path, others []*intent.Object) error {
+// FindOverlapping returns those of some rollouts that affect one of the services among the units of a change
+// to some projects. The order of each rollout holds only without the other.
+func FindOverlapping(set *state.Set, units, projects []intent.Path, others []*intent.Object) (found []*intent.Object) {
 	for _, o := range others {
-		services := slices.DeleteFunc(slices.Clone(i.units), func(p intent.Path) bool {
+		services := slices.DeleteFunc(slices.Clone(units), func(p intent.Path) bool {
 			return p.Kind() != intent.KindInbound || isOfOtherTenant(set, projects, p) || isOfOtherTenant(set, o.Spec.(*intent.RolloutSpec).Projects, p)
 		})
 		if len(services) == 0 {
@@ -122,10 +115,10 @@ func (i *impact) checkOverlap(set *state.Set, projects []intent.Path, others []*
 		next, changes := stagedChange(set, o)
 		theirs, _ := affected.Units(set, next, changes)
 		if slices.ContainsFunc(theirs, func(p intent.Path) bool { return hasPath(services, p) }) {
-			return intent.Errorf(intent.Conflict, "rollout %s affects the same services: wait for it to end, or abort it", o.Path.Name())
+			found = append(found, o)
 		}
 	}
-	return nil
+	return found
 }
 
 // chooseWaves returns the wave that the user asks for, for each cluster that changes.
@@ -216,8 +209,8 @@ func Verify(ctx context.Context, set *state.Set, rollout *intent.Object) error {
 		return err
 	}
 	active := set.ActiveRollouts()
-	if err := change.checkOverlap(set, projects, active[:slices.Index(active, rollout)]); err != nil {
-		return err
+	if found := FindOverlapping(set, change.units, projects, active[:slices.Index(active, rollout)]); len(found) > 0 {
+		return fmt.Errorf("rollout %s affects the same services", found[0].Path.Name())
 	}
 	steps := rollout.Spec.(*intent.RolloutSpec).Progress.Steps
 	stepOf := func(cluster intent.Path) int {

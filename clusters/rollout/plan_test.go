@@ -14,6 +14,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent/routing"
 	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -45,14 +46,14 @@ func firstWave(cluster string) waves.Strategy {
 }
 
 // startCommand plans a rollout.
-func startCommand(set *state.Set, s waves.Strategy, ops ...intent.Op) (c state.Command, warnings []string, err error) {
+func startCommand(set *state.Set, s waves.Strategy, ops ...intent.Op) (c rules.Command, warnings []string, err error) {
 	s.Normalize()
-	c = state.Command{Kind: state.Transact, At: fleettest.Epoch, Ops: ops}
-	next, result, err := set.Apply(c)
+	c = rules.Command{Kind: rules.Transact, At: fleettest.Epoch, Ops: ops}
+	next, result, err := rules.Apply(set, c)
 	if err != nil {
 		return c, nil, err
 	}
-	c.Rollout = &state.RolloutPlan{Strategy: s}
+	c.Rollout = &rules.RolloutPlan{Strategy: s}
 	c.Rollout.Steps, warnings, err = Plan(context.Background(), set, next, result.Changes, &s)
 	return c, warnings, err
 }
@@ -71,8 +72,8 @@ func specOf(set *state.Set, rollout intent.Path) *intent.RolloutSpec {
 }
 
 // control returns an action that comes a second after the last one.
-func control(set *state.Set, rollout intent.Path, action waves.Action) state.Command {
-	return state.Command{Kind: state.ControlRollout, At: specOf(set, rollout).Progress.Since.Add(time.Second), Control: &state.RolloutControl{Rollout: rollout, Action: action}}
+func control(set *state.Set, rollout intent.Path, action waves.Action) rules.Command {
+	return rules.Command{Kind: rules.ControlRollout, At: specOf(set, rollout).Progress.Since.Add(time.Second), Control: &rules.RolloutControl{Rollout: rollout, Action: action}}
 }
 
 func TestPlan(t *testing.T) {
@@ -181,8 +182,8 @@ func TestOtherTenantsHaveNoSay(t *testing.T) {
 	client := fleettest.ClientSpec()
 	client.Group = &intent.GroupRef{Project: "p", CompositeApp: "ca", Version: "v1", Group: "g0"}
 	for hasTenants, want := range map[bool]string{
-		true:  "<nil>, <nil>",
-		false: "edge/c1 now has to get the change before edge/c2, because of calls to svc0.games.mesh.internal, rollout 8 affects the same services: wait for it to end, or abort it",
+		true:  "<nil>, 0 overlapping",
+		false: "edge/c1 now has to get the change before edge/c2, because of calls to svc0.games.mesh.internal, 1 overlapping",
 	} {
 		store := fleettest.Fleet(t, 5)
 		rollout := start(t, store, firstWave("c2"), place(t, []int{0}, []int{1, 2}))
@@ -191,8 +192,8 @@ func TestOtherTenantsHaveNoSay(t *testing.T) {
 		}
 		store.MustApply(t, fleettest.PutOp(t, group, fleettest.GroupSpec("games", 1, 1)), fleettest.PutOp(t, group+"/traffic-group-intents/tg", &intent.TrafficGroupSpec{}),
 			fleettest.PutOp(t, inbound, fleettest.InboundSpec(0)), fleettest.PutOp(t, inbound+"/clients/c", client))
-		_, _, err := startCommand(store.Set(), waves.Strategy{Waves: []waves.Wave{{Percent: 100}}}, fleettest.PutOp(t, inbound+"/clients/c/access-points/ap", fleettest.AccessPointSpec("GET")))
-		if got := fmt.Sprint(Verify(t.Context(), store.Set(), store.Set().Get(rollout)), ", ", err); got != want {
+		overlapping := FindOverlapping(store.Set(), []intent.Path{inbound}, []intent.Path{intent.ProjectPath("games")}, store.Set().ActiveRollouts())
+		if got := fmt.Sprint(Verify(t.Context(), store.Set(), store.Set().Get(rollout)), ", ", len(overlapping), " overlapping"); got != want {
 			t.Errorf("with tenants %v: got %s, want %s", hasTenants, got, want)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/background"
 	"github.com/meshwright/meshwright/raftstore/archive"
@@ -105,7 +106,7 @@ func gets(set *state.Set, rollout, cluster intent.Path) bool {
 }
 
 // randomCommand returns a write, the start of a rollout or an action. It may be illegal.
-func randomCommand(set *state.Set, roll fleettest.Dice, writes []intent.Op) state.Command {
+func randomCommand(set *state.Set, roll fleettest.Dice, writes []intent.Op) rules.Command {
 	if active := set.ActiveRollouts(); len(active) > 0 && roll("act", 5) < 2 {
 		return control(set, active[roll("on", len(active))].Path, []waves.Action{waves.Abort, waves.Promote}[min(1, roll("action", 6))])
 	}

@@ -3267,9 +3267,7 @@ components:
         created: { type: integer, description: 'The number of objects that only the backup had.' }
         replaced: { type: integer, description: 'The number of objects that were different in the backup.' }
         deleted: { type: integer, description: 'The number of objects that the backup did not have.' }
-        held: { $ref: '#/components/schemas/Strings', description: 'The clusters that are ahead of the backup, and whose agents or installers keep their objects. Only the store that the backup is from knows them.' }
-        reverted: { $ref: '#/components/schemas/Strings', description: 'The clusters that are ahead of the backup and have neither. They go back at once.' }
-        clusterGroups: { $ref: '#/components/schemas/ClusterGroups' }
+        warnings: { $ref: '#/components/schemas/Strings' }
         needsConfirmation: { $ref: '#/components/schemas/Strings', description: 'In a dry run, the effects for which the restore is refused unless it has confirm=true.' }
     FleetStatus:
       type: object

@@ -15,6 +15,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -166,7 +167,7 @@ func TestRevocation(t *testing.T) {
 	cluster := intent.ClusterPath("acme", "a")
 	apply := func(set *state.Set, at time.Time, ops ...intent.Op) *state.Set {
 		t.Helper()
-		changed, _, err := set.Apply(state.Command{Kind: state.Transact, At: at, Ops: ops})
+		changed, _, err := rules.Apply(set, rules.Command{Kind: rules.Transact, At: at, Ops: ops})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -77,7 +78,7 @@ func PutJSON(t testing.TB, set *state.Set, i int, anchor string, body []byte) *s
 // MustTransact returns the Set after a transaction that must be accepted.
 func MustTransact(t testing.TB, set *state.Set, at time.Time, ops ...intent.Op) *state.Set {
 	t.Helper()
-	next, _, err := set.Apply(state.Command{Kind: state.Transact, At: at, Ops: ops})
+	next, _, err := rules.Apply(set, rules.Command{Kind: rules.Transact, At: at, Ops: ops})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,21 +1,24 @@
 package fleettest
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"fmt"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
 // MemoryStore is a store without a log. It applies commands to a Set.
 type MemoryStore struct {
+	*state.Writer
+
 	mu      sync.Mutex
 	set     *state.Set
 	log     []state.Transaction
@@ -29,12 +32,12 @@ var created atomic.Int64
 
 // NewMemoryStore returns an empty store that is ready.
 func NewMemoryStore() *MemoryStore {
-	id := state.Command{Kind: state.SetStoreID, StoreID: fmt.Sprint("store-", created.Add(1))}
-	set, _, err := state.NewSet().Apply(id)
+	set, _, err := state.NewSet().Apply(&state.Outcome{StoreID: fmt.Sprint("store-", created.Add(1))}, Epoch)
 	if err != nil {
 		panic(err) // can't happen: a new Set has no id yet
 	}
 	m := &MemoryStore{set: set, changed: make(chan struct{}), Ready: make(chan struct{})}
+	m.Writer = state.NewWriter(m)
 	close(m.Ready)
 	return m
 }
@@ -87,22 +90,31 @@ func (m *MemoryStore) WaitReady(ctx context.Context) error {
 
 // Apply applies a transaction, and returns the error if it is refused.
 func (m *MemoryStore) Apply(ops ...intent.Op) error {
-	return m.Run(state.Command{Kind: state.Transact, At: Epoch, Ops: ops})
+	return m.Run(rules.Command{Kind: rules.Transact, At: Epoch, Ops: ops})
 }
 
 // Run is like Apply, for any command.
-func (m *MemoryStore) Run(c state.Command) error {
+func (m *MemoryStore) Run(c rules.Command) error {
+	_, err := rules.Commit(context.Background(), m, c)
+	return err
+}
+
+// Barrier implements [state.Log].
+func (m *MemoryStore) Barrier(context.Context) error { return nil }
+
+// Propose implements [state.Log].
+func (m *MemoryStore) Propose(_ context.Context, o *state.Outcome) (state.Result, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	next, result, err := m.set.Apply(c)
+	next, result, err := m.set.Apply(o, o.At)
 	if err != nil || next == m.set {
-		return err
+		return result, err
 	}
 	m.set = next
 	m.log = append(m.log, state.Transaction{Revision: next.Revision(), Changes: result.Changes})
 	close(m.changed)
 	m.changed = make(chan struct{})
-	return nil
+	return result, nil
 }
 
 // MustApply applies a transaction that must be accepted.
@@ -130,8 +142,7 @@ var Epoch = time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 // Restore restores a backup, which is an earlier Set of this store or of another one.
 func (m *MemoryStore) Restore(t testing.TB, backup *state.Set) {
 	t.Helper()
-	part := &state.RestorePart{Restore: "restore", Last: true, Records: slices.Collect(m.Set().RecordsToRestore(backup))}
-	if err := m.Run(state.Command{Kind: state.Restore, At: Epoch, Part: part}); err != nil {
+	if err := m.Run(rules.Command{Kind: rules.Restore, At: Epoch, Backup: backup}); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -150,4 +161,25 @@ func (m *MemoryStore) Recovered() *MemoryStore {
 	next.set = m.Set().WithNewStoreID(fmt.Sprintf("%.16x", sha256.Sum256([]byte(next.set.StoreID())))) // as long as a real one
 	next.base = next.set.Revision()
 	return next
+}
+
+// A LaggingLog is a member that has missed some writes. It catches up at its first proposal or barrier.
+type LaggingLog struct {
+	state.Log
+	Stale *state.Set // nil once it has caught up
+}
+
+// Set implements [state.Log].
+func (l *LaggingLog) Set() *state.Set { return cmp.Or(l.Stale, l.Log.Set()) }
+
+// Barrier implements [state.Log].
+func (l *LaggingLog) Barrier(ctx context.Context) error {
+	l.Stale = nil
+	return l.Log.Barrier(ctx)
+}
+
+// Propose implements [state.Log].
+func (l *LaggingLog) Propose(ctx context.Context, o *state.Outcome) (state.Result, error) {
+	l.Stale = nil
+	return l.Log.Propose(ctx, o)
 }

@@ -1,15 +1,6 @@
 package state
 
-import (
-	"slices"
-
-	"github.com/meshwright/meshwright/api/intent"
-)
-
-// Access follows from the stored objects alone. Two limits are implied by other objects: ALLOW
-// access points limit their client, and the CIDRs of clients limit the callers outside the mesh. A
-// transaction that removes the last such object writes the limit into the client or the inbound, so
-// that a revocation admits nobody.
+import "github.com/meshwright/meshwright/api/intent"
 
 // RestrictsAddresses reports whether callers outside the mesh must be among the clients of an
 // inbound that have CIDRs. Otherwise they may call an exposed port from every address.
@@ -30,95 +21,15 @@ func (s *Set) RestrictsClient(client *intent.Object) bool {
 	if access := client.Spec.(*intent.ClientSpec).Access; access != "" {
 		return access == intent.AccessListed
 	}
-	return s.hasAllowAccessPoint(client.Path)
+	return s.HasAllowAccessPoint(client.Path)
 }
 
-func (s *Set) hasAllowAccessPoint(client intent.Path) bool {
+// HasAllowAccessPoint reports whether a client has an access point with the action ALLOW.
+func (s *Set) HasAllowAccessPoint(client intent.Path) bool {
 	for o := range s.List(intent.KindAccessPoint, client) {
 		if o.Spec.(*intent.AccessPointSpec).Action == intent.Allow {
 			return true
 		}
 	}
 	return false
-}
-
-// writeLimits writes the limits that the operations have left without an implying object, and
-// returns the paths that it wrote. It leaves alone the objects that the operations write themselves:
-// a folder that is applied twice must give the same objects both times.
-func (tx *txn) writeLimits(ops []intent.Op) (written []intent.Path) {
-	write := func(o *intent.Object, spec intent.Spec) {
-		if !slices.ContainsFunc(ops, func(op intent.Op) bool { return op.Path == o.Path }) {
-			tx.put(intent.Op{Path: o.Path, Object: &intent.Object{Metadata: o.Metadata, Spec: spec}}, o)
-			written = append(written, o.Path)
-		}
-	}
-	for _, c := range tx.changes() {
-		if client := tx.clientWithoutLimit(c); client != nil {
-			spec := *client.Spec.(*intent.ClientSpec)
-			spec.Access = intent.AccessListed
-			write(client, &spec)
-		}
-		for _, inbound := range tx.inboundsWithoutLimit(c) {
-			spec, external := *inbound.Spec.(*intent.InboundSpec), intent.External{}
-			if spec.External != nil {
-				external = *spec.External
-			}
-			external.ClientsOnly, spec.External = true, &external
-			write(inbound, &spec)
-		}
-	}
-	return written
-}
-
-// clientWithoutLimit returns the client whose last ALLOW access point a change has removed, if the
-// client does not state its access. Otherwise it returns nil.
-func (tx *txn) clientWithoutLimit(c Change) *intent.Object {
-	if c.Old == nil || c.Path.Kind() != intent.KindAccessPoint || c.Old.Spec.(*intent.AccessPointSpec).Action != intent.Allow {
-		return nil
-	}
-	client := tx.next.Get(c.Path.Parent())
-	if client == nil || client.Spec.(*intent.ClientSpec).Access != "" || tx.next.hasAllowAccessPoint(client.Path) {
-		return nil
-	}
-	return client
-}
-
-// inboundsWithoutLimit returns the inbounds of an exposed service whose callers outside the mesh were
-// limited to CIDRs before a change of a client or an inbound, and no longer are.
-func (tx *txn) inboundsWithoutLimit(c Change) []*intent.Object {
-	if c.Old == nil {
-		return nil
-	}
-	if client, ok := c.Old.Spec.(*intent.ClientSpec); c.Path.Kind() != intent.KindInbound && (!ok || len(client.CIDRs) == 0) {
-		return nil
-	}
-	was, is := tx.base.Get(c.Path.Inbound()), tx.next.Get(c.Path.Inbound())
-	isExposed := func(o *intent.Object) bool { return o.Spec.(*intent.InboundSpec).ExternalSupport }
-	if !tx.base.ListsAddresses(was) || !slices.ContainsFunc(tx.base.InboundsOfService(was), isExposed) {
-		return nil
-	}
-	var heirs []*intent.Object
-	if is != nil {
-		heirs = append(heirs, is)
-	}
-	if is == nil || !intent.IsSameService(was, is) { // the inbounds that expose its ports take over
-		for _, other := range tx.next.InboundsOfService(was) {
-			if other != was && isExposed(other) && intent.HaveCommonPort(was, other) {
-				heirs = append(heirs, other)
-			}
-		}
-	}
-	return slices.DeleteFunc(heirs, tx.next.ListsAddresses)
-}
-
-// limitedBy returns the objects into which some operations would write a limit. An operation that
-// writes such an object as it is stored therefore has an effect, and can't be left out.
-func (s *Set) limitedBy(ops []intent.Op) []intent.Path {
-	tx := begin(s, s.at)
-	for _, op := range ops {
-		if _, _, err := tx.applyOp(op); err != nil {
-			return nil
-		}
-	}
-	return tx.writeLimits(ops)
 }

@@ -1,23 +1,12 @@
 package state
 
 import (
-	"maps"
-	"slices"
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// maxAcknowledgmentText limits the length of an acknowledgment's type and
-// version.
-const maxAcknowledgmentText = 200
-
 func acknowledgmentKey(cluster intent.Path, typ string) string { return string(cluster) + "\x00" + typ }
-
-// isReport reports whether the acknowledgments of a type say anything of a cluster's configuration.
-func isReport(typ string) bool {
-	return typ != deletionType && typ != intent.ClaimType
-}
 
 // Acknowledged returns the acknowledgments of a cluster, by type. It is empty
 // if the cluster is unknown or has never acknowledged anything.
@@ -28,9 +17,7 @@ func (s *Set) Acknowledged(cluster intent.Path) map[string]intent.Acknowledgment
 		if !strings.HasPrefix(key, prefix) {
 			return false
 		}
-		if isReport(c.Type) {
-			out[c.Type] = c
-		}
+		out[c.Type] = c
 		return true
 	})
 	return out
@@ -41,9 +28,8 @@ func (s *Set) Acknowledged(cluster intent.Path) map[string]intent.Acknowledgment
 //go:noinline
 func (s *Set) HasAcknowledgments(cluster intent.Path) (has bool) {
 	open(s.acknowledged).Ascend(acknowledgmentKey(cluster, ""), func(_ string, a intent.Acknowledgment) bool {
-		isOfCluster := cluster == "" || a.Cluster == cluster
-		has = isOfCluster && isReport(a.Type)
-		return isOfCluster && !has
+		has = cluster == "" || a.Cluster == cluster
+		return false
 	})
 	return has
 }
@@ -77,43 +63,29 @@ func (s *Set) InstallerReport(cluster intent.Path) intent.Acknowledgment {
 	return a
 }
 
-// acknowledge returns s with new acknowledgments, at the same revision, or s
-// itself if none is new. It skips clusters that do not exist: one may have been
-// deleted while the command was on its way.
-func (s *Set) acknowledge(c Command) (*Set, Result, error) {
-	tx, changed := begin(s, c.At), false
-	tx.next.revision = s.revision
-	for i, n := range c.Acknowledgments {
-		if n.Type == "" || len(n.Type) > maxAcknowledgmentText || len(n.Version) > maxAcknowledgmentText {
-			return s, Result{Revision: s.revision}, intent.Errorf(intent.Malformed,
-				"acknowledgment %d: its type must be of 1 to %d bytes, its version of at most %d", i, maxAcknowledgmentText, maxAcknowledgmentText)
-		}
-		n.Sanitize()
-		n.At = normalizeTime(n.At)
-		key := acknowledgmentKey(n.Cluster, n.Type)
-		known, ok := open(tx.next.acknowledged).Get(key)
-		if n.Cluster.Kind() != intent.KindCluster || s.Get(n.Cluster) == nil || s.IsQuarantined(n.Cluster) || ok && !supersedes(n, known) {
-			continue
-		}
-		tx.acknowledged().Set(key, n)
-		tx.confirmSnapshot(n)
-		changed = true
-		if n.Agent != nil && n.Agent.OnlyRelays {
-			tx.forgetInstallation(n.Cluster)
-		}
+// acknowledge stores a report unless a newer one is known. It ignores the reports of clusters that were deleted
+// or quarantined while the outcome was on its way.
+func (tx *Txn) acknowledge(a intent.Acknowledgment) {
+	if record := tx.next.Get(a.Cluster); record == nil || record.IsQuarantined() {
+		return
 	}
-	if !changed {
-		return s, Result{Revision: s.revision}, nil
+	key := acknowledgmentKey(a.Cluster, a.Type)
+	if known, ok := get(tx.next.acknowledged, key); ok && !supersedes(a, known) {
+		return
 	}
-	return tx.next, Result{Revision: s.revision}, nil
+	writable(tx, &tx.next.acknowledged).Set(key, a)
+	tx.confirmSnapshot(a)
+	if a.Agent != nil && a.Agent.OnlyRelays {
+		tx.forgetInstallation(a.Cluster)
+	}
 }
 
 // confirmSnapshot keeps the snapshot that a good report of an agent is about, because the next report
 // may be a bad one. No cluster can confirm a revision that the store has not reached.
-func (tx *txn) confirmSnapshot(report intent.Acknowledgment) {
+func (tx *Txn) confirmSnapshot(report intent.Acknowledgment) {
 	known := tx.next.Acknowledgment(report.Cluster, intent.SnapshotType)
 	if report.Agent.IsExact() && known.Revision < report.Revision && report.Revision <= tx.base.revision {
-		tx.acknowledged().Set(acknowledgmentKey(report.Cluster, intent.SnapshotType), intent.Acknowledgment{
+		writable(tx, &tx.next.acknowledged).Set(acknowledgmentKey(report.Cluster, intent.SnapshotType), intent.Acknowledgment{
 			Cluster: report.Cluster, Type: intent.SnapshotType, Version: report.Version, Revision: report.Revision, At: report.At,
 		})
 	}
@@ -133,29 +105,17 @@ func supersedes(a intent.Acknowledgment, known intent.Acknowledgment) bool {
 
 // forgetInstallation removes an agent's report about a bundle, which says nothing once the agent
 // has lost its permissions.
-func (tx *txn) forgetInstallation(cluster intent.Path) {
+func (tx *Txn) forgetInstallation(cluster intent.Path) {
 	key := acknowledgmentKey(cluster, intent.BundleType)
 	if report, _ := open(tx.next.acknowledged).Get(key); report.IsFromAgent {
-		tx.acknowledged().Delete(key)
+		writable(tx, &tx.next.acknowledged).Delete(key)
 	}
 }
 
-// deletionType is the type of the tombstone that takes the place of a deleted cluster's acknowledgments.
-// Its time is that of [Set.RevokedBefore].
-const deletionType = "deleted"
-
-// IsDeletedCluster reports whether a cluster was deleted, and has not been created again.
-//
-//go:noinline
-func (s *Set) IsDeletedCluster(cluster intent.Path) bool {
-	_, hasTombstone := open(s.acknowledged).Get(acknowledgmentKey(cluster, deletionType))
-	return hasTombstone && s.Get(cluster) == nil
-}
-
-// forgetAcknowledgments replaces the acknowledgments of a deleted cluster with a tombstone.
-func (tx *txn) forgetAcknowledgments(cluster intent.Path) {
-	for _, typ := range slices.AppendSeq([]string{intent.ClaimType}, maps.Keys(tx.next.Acknowledged(cluster))) {
-		tx.acknowledged().Delete(acknowledgmentKey(cluster, typ))
+// resetStatus deletes the status of a cluster.
+func (tx *Txn) resetStatus(cluster intent.Path) {
+	for typ := range tx.next.Acknowledged(cluster) {
+		writable(tx, &tx.next.acknowledged).Delete(acknowledgmentKey(cluster, typ))
 	}
-	tx.rememberRevocation(cluster, tx.base.RevokedBefore(cluster))
+	writable(tx, &tx.next.claims).Delete(cluster)
 }

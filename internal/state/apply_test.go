@@ -64,7 +64,7 @@ type scenario struct {
 	authorization *Authorization // of all writes
 
 	on  *intent.Lease // that writes rely on
-	txn *Command      // being read
+	Txn *Command      // being read
 
 	backups int
 	parts   []Command // of the last backup
@@ -101,16 +101,16 @@ func (s *scenario) line(line string) string {
 		}
 		return ""
 	case "TXN":
-		s.txn = &Command{Kind: Transact, ID: strings.TrimPrefix(rest, "id=")}
+		s.Txn = &Command{Kind: Transact, ID: strings.TrimPrefix(rest, "id=")}
 		return ""
 	case "END":
-		c := *s.txn
-		s.txn = nil
+		c := *s.Txn
+		s.Txn = nil
 		return s.apply(c)
 	case "PUT", "POST", "DELETE":
 		op, id := s.op(word, rest)
-		if s.txn != nil {
-			s.txn.Ops = append(s.txn.Ops, op)
+		if s.Txn != nil {
+			s.Txn.Ops = append(s.Txn.Ops, op)
 			return ""
 		}
 		return s.apply(Command{Kind: Transact, ID: id, Ops: []intent.Op{op}})
@@ -133,7 +133,7 @@ func (s *scenario) line(line string) string {
 		s.set = restore(s.t, s.set)
 		return ""
 	case "BACKUP":
-		backup := *s.set.WithoutPendingRestore()
+		backup := *s.set.ForBackup()
 		backup.storeID = rest
 		s.backups++
 		s.parts = partsOf(s.t, &backup, fmt.Sprint("restore-", s.backups), 2)

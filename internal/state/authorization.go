@@ -16,7 +16,7 @@ func (s *Set) RoleBindings(user string, groups []string) iter.Seq[*intent.RoleBi
 			subjects = append(subjects, intent.Subject{Group: g})
 		}
 		for _, subject := range subjects {
-			for p := range s.lookup(bySubject, subjectKey(subject)) {
+			for p := range s.Lookup(BySubject, subjectKey(subject)) {
 				if b := s.Get(p).Spec.(*intent.RoleBindingSpec); s.IsInForce(b) && !yield(b) {
 					return
 				}
@@ -39,11 +39,10 @@ func subjectKey(s intent.Subject) string {
 	return "group/" + s.Group
 }
 
-// Authorization has the roles that the author of a command must still have when the
-// command is applied. The node that took the request may have known an older
-// Set, in which the author had a role that it has lost since.
+// Authorization lists the roles that a write requires of its author. They are checked in each attempt of the write,
+// so a role that is revoked meanwhile no longer counts.
 type Authorization struct {
-	Groups   []string                 `json:"groups,omitempty"` // of the author, whose name is Command.By
+	Groups   []string                 `json:"groups,omitempty"` // of the author
 	Required []intent.RoleRequirement `json:"required"`         // all of them must be met by role bindings
 }
 
@@ -61,24 +60,11 @@ func (s *Set) HasRole(user string, groups []string, q intent.RoleRequirement) bo
 	return false
 }
 
-// authorize refuses a command whose author lacks a role that it takes.
-func (s *Set) authorize(c Command) error {
-	if c.Authorization == nil {
-		return nil
-	}
-	for _, q := range c.Authorization.Required {
-		if !s.HasRole(c.By, c.Authorization.Groups, q) {
-			return intent.MissingRole(c.By, q)
-		}
-	}
-	return nil
-}
-
 // IsEdge reports whether a user, or one of its groups, is bound to the role edge for a cluster.
 func (s *Set) IsEdge(user string, groups []string, cluster intent.Path) bool {
 	if s.IsQuarantined(cluster) {
 		return false
 	}
-	isBound := func(subject intent.Subject) bool { return s.has(byEdge, cluster.ClusterName()+"/"+subjectKey(subject)) }
+	isBound := func(subject intent.Subject) bool { return s.has(ByEdge, cluster.ClusterName()+"/"+subjectKey(subject)) }
 	return isBound(intent.Subject{User: user}) || slices.ContainsFunc(groups, func(g string) bool { return isBound(intent.Subject{Group: g}) })
 }

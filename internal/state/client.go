@@ -76,7 +76,7 @@ const fewClients = 256
 // clientsNaming returns the clients that name a namespace, at least those whose group is on a cluster.
 // It avoids reading the cluster's groups, of which other tenants may have thousands.
 func (s *Set) clientsNaming(namespace string, cluster intent.Path) (paths []intent.Path) {
-	for p := range s.lookupPrefix(byClientNamespace, namespace+"/") {
+	for p := range s.lookupPrefix(ByClientNamespace, namespace+"/") {
 		if paths = append(paths, p); len(paths) > fewClients {
 			break
 		}
@@ -86,7 +86,7 @@ func (s *Set) clientsNaming(namespace string, cluster intent.Path) (paths []inte
 	}
 	paths = nil
 	for group := range s.SelectingCluster(cluster) {
-		paths = slices.AppendSeq(paths, s.lookup(byClientNamespace, namespace+string(group.Path)))
+		paths = slices.AppendSeq(paths, s.Lookup(ByClientNamespace, namespace+string(group.Path)))
 	}
 	return paths
 }
@@ -94,5 +94,5 @@ func (s *Set) clientsNaming(namespace string, cluster intent.Path) (paths []inte
 // CrossGroupClients yields the clients that are declared below another group's
 // service and whose app belongs to the given group.
 func (s *Set) CrossGroupClients(group intent.Path) iter.Seq[intent.Path] {
-	return s.lookup(byClientGroup, string(group))
+	return s.Lookup(ByClientGroup, string(group))
 }

@@ -35,12 +35,12 @@ type Conflict struct {
 	Clusters []intent.Path // in path order
 	IsLost   bool          // the part is left out on these clusters
 
-	violations []field.Violation
+	Violations []field.Violation
 }
 
 // Field returns the first conflicting field of the intent, such as spec.externalName.
 func (c *Conflict) Field() string {
-	return strings.ReplaceAll(strings.TrimPrefix(c.violations[0].Field, "/"), "/", ".")
+	return strings.ReplaceAll(strings.TrimPrefix(c.Violations[0].Field, "/"), "/", ".")
 }
 
 // Conflicts returns the conflicts of an object of the Set, which may be nil. Callers must not modify them.
@@ -82,30 +82,6 @@ func (s *Set) ClustersWithoutService(inbound *intent.Object) (clusters []intent.
 	return clusters
 }
 
-// checkConflicts returns an error with the violations in v, and those of the conflicts that a
-// transaction gives an intent. Existing conflicts pass, so that they never block a revocation.
-func (tx *txn) checkConflicts(o *intent.Object, v *field.Violations) error {
-	violations := v.All()
-	if conflicts := tx.next.findConflicts(o).found; len(conflicts) > 0 {
-		existing := tx.base.findConflicts(tx.base.Get(o.Path)).found
-		for _, c := range conflicts {
-			if !slices.ContainsFunc(existing, c.isWithin) {
-				violations = append(violations, c.violations...)
-			}
-		}
-	}
-	if len(violations) == 0 {
-		return nil
-	}
-	return &intent.Error{Kind: intent.Conflict, Detail: "it conflicts with another intent", Violations: violations}
-}
-
-// isWithin reports whether another conflict is the same, on at least the same clusters.
-func (c *Conflict) isWithin(other Conflict) bool {
-	isSame := c.Other == other.Other && c.Field() == other.Field()
-	return isSame && len(CommonClusters(c.Clusters, other.Clusters)) == len(c.Clusters)
-}
-
 // A conflictFinder collects the conflicts of one intent. Each kind of conflict must be found from both sides.
 type conflictFinder struct {
 	set         *Set
@@ -115,7 +91,9 @@ type conflictFinder struct {
 	hasCompared bool
 }
 
-// findConflicts is [Set.Conflicts] without the cache, for a Set that may still change.
+// FindConflicts is [Set.Conflicts] without the cache, for a Set that may still change.
+func (s *Set) FindConflicts(o *intent.Object) []Conflict { return s.findConflicts(o).found }
+
 func (s *Set) findConflicts(o *intent.Object) *conflictFinder {
 	f := &conflictFinder{set: s, own: o}
 	if o == nil {
@@ -168,7 +146,7 @@ func (f *conflictFinder) compareOn(ours, theirs []intent.Path, part Part, other 
 		return
 	}
 
-	c := Conflict{Part: part, Clusters: CommonClusters(ours, theirs), IsLost: true, violations: v.All()}
+	c := Conflict{Part: part, Clusters: CommonClusters(ours, theirs), IsLost: true, Violations: v.All()}
 	if other != nil {
 		c.Other = other.Path
 		c.IsLost = compareAge(f.set.oldestClaim(f.own, other, part), f.set.oldestClaim(other, f.own, part)) > 0
@@ -183,7 +161,7 @@ func (s *Set) oldestClaim(o, other *intent.Object, part Part) *intent.Object {
 	case part == ServicePart:
 		return slices.MinFunc(s.InboundsOfService(o), compareAge)
 	case o.Kind() == intent.KindInbound && other.Kind() == intent.KindIstioResource:
-		return slices.MinFunc(slices.Collect(s.rulesOfService(o)), compareAge)
+		return slices.MinFunc(slices.Collect(s.RulesOfService(o)), compareAge)
 	}
 	return o
 }

@@ -27,7 +27,18 @@ func PlacementPlane(group *intent.GroupSpec, i int, cluster *intent.Object) inte
 }
 
 // MayUseAmbient reports, in constant time, whether any cluster or group says something of data planes.
-func (s *Set) MayUseAmbient() bool { return s.has(byDataPlane, "") }
+func (s *Set) MayUseAmbient() bool {
+	// Callers skip work only if the result is false, so only that result belongs in the read set.
+	found := false
+	s.scanIndex(string(ByDataPlane)+"\x00", func(intent.Path) bool {
+		found = true
+		return false
+	})
+	if !found {
+		track(s.reads, ByDataPlane, "")
+	}
+	return found
+}
 
 // hasAmbientFields reports whether an object names a data plane.
 func hasAmbientFields(o *intent.Object) bool {

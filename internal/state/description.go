@@ -113,7 +113,7 @@ func (s *Set) commonLabels(clusters []intent.Path) map[string]string {
 func (s *Set) narrowestSelector(labels map[string]string) (selector string, matching []intent.Path) {
 	having := map[string][]intent.Path{}
 	for key, value := range labels {
-		having[key+"="+value] = slices.Collect(s.lookup(byLabel, key+"="+value))
+		having[key+"="+value] = slices.Collect(s.Lookup(ByLabel, key+"="+value))
 	}
 	var terms []string
 	for i, label := range slices.SortedFunc(maps.Keys(having), func(a, b string) int {

@@ -1,33 +1,16 @@
-// Package state is the replicated state of a store: all objects of package intent at one
-// revision, and the commands that change them.
+// Package state stores the objects of package intent, and answers queries about them.
 //
-// A [Set] is immutable, so readers need no lock. A [Command] is one entry of the
-// replicated log, and [Set.Apply] returns the Set after it. Apply uses nothing but its
-// arguments: the package has no clock, random numbers, environment, logs or I/O. So every
-// node that applies the same commands in the same order has the same Set.
+// A [Set] is the whole content of a store at one revision. It is immutable, so readers need no lock.
+// The queries about each kind of object are in the file of that name. The objects of a cluster are
+// generated from [Set.ForCluster], which includes the changes of the rollouts that have reached it.
 //
-// A transaction runs its operations (transact.go), and then checks the rules that concern
-// several objects (validate.go). The rules and queries of each kind are in the file of its
-// name.
+// A writer records its changes in a [Txn], and commits the resulting [Outcome] through a [Writer].
+// Every node then passes the outcome to [Set.Apply], which depends only on its arguments and
+// evaluates no rules. Package rules decides which writes are allowed. See docs/design/write-path.md.
 //
-// Besides the objects, a Set has the virtual addresses of global hosts (vip.go), the
-// acknowledgments of clusters (acknowledgment.go), leases (lease.go), the latest changes
-// (history.go), and idempotency keys (idempotency.go). None of them decides who may call a
-// service (access.go). [Set.AsOf] follows the history back to an earlier Set, so any other
-// input of the clusters' configuration must be in [SideEffects], or break the history.
+// Besides objects, a Set contains virtual addresses, the status of clusters, leases, receipts of
+// idempotent writes, and a history of recent changes. [Set.AsOf] follows the history back to an earlier
+// Set, so any other input of the clusters' configuration must be in [SideEffects], or break the history.
 //
-// The quotas of a project limit the intents and addresses that its tenants can store (usage.go).
-//
-// A rollout is a change that only some clusters get so far (rollout.go, staging.go). The objects of a
-// cluster are therefore generated from [Set.ForCluster].
-//
-// A command that removes routes which other clusters may still use makes a retention for them
-// (removedroutes.go, retention.go).
-//
-// Of two intents that conflict on a cluster, the newer is left out there (conflict.go).
-//
-// A quarantined cluster is in no choice of clusters, and has no roles (quarantine.go).
-//
-// Log entries are encoded commands, and snapshots and backups consist of [Record] values.
-// All members of a store must know the format of both (format.go).
+// Log entries are encoded outcomes. Snapshots and backups consist of [Record] values.
 package state

@@ -33,14 +33,3 @@ func (s *Set) Exported() iter.Seq[*intent.Object] {
 		}
 	}
 }
-
-// restoreState gives a new object the state that another store had.
-func (tx *txn) restoreState(o *intent.Object, state *intent.ObjectState) {
-	if !state.CreatedAt.IsZero() {
-		o.Metadata.CreatedAt = normalizeTime(state.CreatedAt)
-	}
-	o.Metadata.QuarantinedAt = normalizeTime(state.QuarantinedAt)
-	if state.VirtualAddresses != nil {
-		tx.wantedVIPs[o.Path] = *state.VirtualAddresses
-	}
-}

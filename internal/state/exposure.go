@@ -31,7 +31,7 @@ func (s *Set) ExternalHost(inbound *intent.Object) string {
 // InboundsWithExternalHost yields the inbounds that clients outside the mesh call by a
 // host, in path order.
 func (s *Set) InboundsWithExternalHost(host string) iter.Seq[*intent.Object] {
-	return s.objectsAt(s.lookup(byExternal, host))
+	return s.objectsAt(s.Lookup(ByExternal, host))
 }
 
 // InboundsOfHost returns the inbounds of a project among which gateways divide the requests
@@ -60,7 +60,7 @@ func dividesHostWith(a *intent.Object) func(b *intent.Object) bool {
 // InboundsWithCertificateOf yields the inbounds for which gateways serve HTTPS with the same
 // certificates as for an inbound, and that inbound itself, in path order.
 func (s *Set) InboundsWithCertificateOf(inbound *intent.Object) iter.Seq[*intent.Object] {
-	return s.objectsAt(s.lookup(byCertificate, certificateKey(inbound.Spec.(*intent.InboundSpec))))
+	return s.objectsAt(s.Lookup(ByCertificate, certificateKey(inbound.Spec.(*intent.InboundSpec))))
 }
 
 // certificateKey identifies the certificates with which gateways serve HTTPS for an inbound. It
@@ -135,7 +135,7 @@ func (f *conflictFinder) findTenantWildcards() {
 		})
 	}
 	if domain, isWildcard := strings.CutPrefix(host, "*."); isWildcard {
-		for other := range f.set.objectsAt(f.set.lookup(byExternalDomain, domain)) {
+		for other := range f.set.objectsAt(f.set.Lookup(ByExternalDomain, domain)) {
 			check(f.own, other)
 		}
 		return
@@ -163,7 +163,7 @@ func (f *conflictFinder) findNestedWildcards() {
 	if !strings.HasPrefix(host, "*") {
 		return
 	}
-	for other := range f.set.objectsAt(f.set.lookupPrefix(byExternal, "*")) {
+	for other := range f.set.objectsAt(f.set.lookupPrefix(ByExternal, "*")) {
 		theirs := f.set.ExternalHost(other)
 		if !intent.IsWithinWildcard(host, theirs) && !intent.IsWithinWildcard(theirs, host) {
 			continue
@@ -226,7 +226,7 @@ func (f *conflictFinder) findSameExternalPort(e *intent.Exposure) {
 		}
 		return v.In("port")
 	}
-	for other := range f.set.objectsAt(f.set.lookup(byExternalPort, strconv.Itoa(port))) {
+	for other := range f.set.objectsAt(f.set.Lookup(ByExternalPort, strconv.Itoa(port))) {
 		f.compare(ExposurePart, other, func(v *field.Violations, cluster string) {
 			switch {
 			case !intent.IsSameService(f.own, other):

@@ -31,23 +31,23 @@ func (s *Set) precedes(a, b intent.Path) bool {
 // for Istio resources, except that a generator never stands in the way of an intent.
 func (s *Set) OwnerOf(result *intent.Object, o *intent.KubernetesObject) intent.Path {
 	namespace, cluster := o.Metadata.Namespace, result.Path.ResultCluster()
-	for other := range s.lookup(byIstioResource, o.Key(namespace)) {
+	for other := range s.Lookup(ByIstioResource, o.Key(namespace)) {
 		if s.Get(other).Spec.(*intent.IstioResourceSpec).Clusters.Includes(s.Get(cluster)) {
 			return other
 		}
 	}
-	for _, host := range entryHosts(o) {
-		for other := range s.lookup(byHost, host) {
+	for _, host := range EntryHosts(o) {
+		for other := range s.Lookup(ByHost, host) {
 			return other
 		}
-		for other := range s.lookup(byOutboundHost, host) {
+		for other := range s.Lookup(ByOutboundHost, host) {
 			if contains(s.OutboundClusters(s.Get(other)), cluster) {
 				return other
 			}
 		}
 	}
-	for _, host := range ruleHosts(o) {
-		for other := range s.lookup(byHost, host) {
+	for _, host := range RuleHosts(o) {
+		for other := range s.Lookup(ByHost, host) {
 			return other
 		}
 	}
@@ -62,7 +62,7 @@ func (s *Set) OwnerOf(result *intent.Object, o *intent.KubernetesObject) intent.
 		}
 	}
 	for other := range s.GeneratorResults(cluster) {
-		if _, given := get(s.index, indexKey(byGenerated, o.Key(namespace), other.Path)); given && s.precedes(other.Path.Parent(), result.Path.Parent()) {
+		if _, given := get(s.index, indexKey(ByGenerated, o.Key(namespace), other.Path)); given && s.precedes(other.Path.Parent(), result.Path.Parent()) {
 			return other.Path.Parent()
 		}
 	}
@@ -81,18 +81,18 @@ func (s *Set) hasRoutesIn(inbound *intent.Object, namespace string, cluster inte
 
 // addGeneratedKeys adds the keys of everything in a generator's result that may belong to
 // an intent or to another generator.
-func addGeneratedKeys(r *intent.GeneratorResultSpec, add func(indexClass, string)) {
+func addGeneratedKeys(r *intent.GeneratorResultSpec, add func(Index, string)) {
 	for i := range r.Objects {
 		o := &r.Objects[i].Resource
 		namespace := o.Metadata.Namespace
-		add(byGenerated, o.Key(namespace))
-		for _, host := range slices.Concat(entryHosts(o), ruleHosts(o), routedHosts(o, namespace)) {
+		add(ByGenerated, o.Key(namespace))
+		for _, host := range slices.Concat(EntryHosts(o), RuleHosts(o), routedHosts(o, namespace)) {
 			if !strings.ContainsRune(host, 0) { // NUL separates the parts of a key
-				add(byGenerated, host)
+				add(ByGenerated, host)
 			}
 		}
 		if isNamespaceSidecar(o) {
-			add(byGenerated, sidecarKey(namespace))
+			add(ByGenerated, sidecarKey(namespace))
 		}
 	}
 }
@@ -116,7 +116,7 @@ func (s *Set) ResultsClaiming(o *intent.Object) iter.Seq[intent.Path] {
 	}
 	return func(yield func(intent.Path) bool) {
 		for _, key := range keys {
-			for p := range s.lookup(byGenerated, key) {
+			for p := range s.Lookup(ByGenerated, key) {
 				if !yield(p) {
 					return
 				}

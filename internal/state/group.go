@@ -2,11 +2,9 @@ package state
 
 import (
 	"iter"
-	"reflect"
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/intent/field"
 )
 
 // Namespace returns the namespace of the group that p is, or that p is below.
@@ -26,10 +24,10 @@ func (s *Set) GroupsInNamespace(namespace string, cluster intent.Path) []*intent
 		return nil
 	}
 	var paths []intent.Path
-	for p := range s.lookup(byNamespace, namespace+string(cluster)) {
+	for p := range s.Lookup(ByNamespace, namespace+string(cluster)) {
 		paths = append(paths, p)
 	}
-	for p := range s.lookup(byNamespace, namespace) {
+	for p := range s.Lookup(ByNamespace, namespace) {
 		if choosesByLabel(s.Get(p), c) {
 			paths = append(paths, p)
 		}
@@ -49,10 +47,10 @@ func (s *Set) NamespaceOwner(namespace string, cluster intent.Path) (owner inten
 	if c == nil {
 		return ""
 	}
-	for owner = range s.lookup(byNamespace, namespace+string(cluster)) {
+	for owner = range s.Lookup(ByNamespace, namespace+string(cluster)) {
 		break
 	}
-	for p := range s.lookup(byNamespace, namespace) {
+	for p := range s.Lookup(ByNamespace, namespace) {
 		if owner != "" && p >= owner {
 			break
 		}
@@ -67,7 +65,7 @@ func (s *Set) NamespaceOwner(namespace string, cluster intent.Path) (owner inten
 func (s *Set) GroupsWithNamespace(namespace string) iter.Seq[*intent.Object] {
 	return func(yield func(*intent.Object) bool) {
 		seen := map[intent.Path]bool{}
-		for _, paths := range []iter.Seq[intent.Path]{s.lookup(byNamespace, namespace), s.lookupPrefix(byNamespace, namespace+"/")} {
+		for _, paths := range []iter.Seq[intent.Path]{s.Lookup(ByNamespace, namespace), s.lookupPrefix(ByNamespace, namespace+"/")} {
 			for p := range paths {
 				if !seen[p] && !yield(s.Get(p)) {
 					return
@@ -80,11 +78,11 @@ func (s *Set) GroupsWithNamespace(namespace string) iter.Seq[*intent.Object] {
 
 // SidecarScopeGroups yields the groups with a namespace that have sidecarScope, in path order.
 func (s *Set) SidecarScopeGroups(namespace string) iter.Seq[*intent.Object] {
-	return s.objectsAt(s.lookup(bySidecarScope, namespace))
+	return s.objectsAt(s.Lookup(BySidecarScope, namespace))
 }
 
 // HasSidecarScope reports whether any group with a namespace has sidecarScope.
-func (s *Set) HasSidecarScope(namespace string) bool { return s.has(bySidecarScope, namespace) }
+func (s *Set) HasSidecarScope(namespace string) bool { return s.has(BySidecarScope, namespace) }
 
 // SidecarScopeGroup returns the group for which the Sidecar of a namespace on a
 // cluster is generated: the first group there whose sidecarScope is not left out, or nil.
@@ -98,24 +96,4 @@ func (s *Set) SidecarScopeGroup(namespace string, cluster intent.Path) *intent.O
 		}
 	}
 	return nil
-}
-
-// checkGroup requires that a group's clusters exist, and that it keeps the
-// service accounts of clients.
-func (tx *txn) checkGroup(c Change, spec *intent.GroupSpec) error {
-	var v field.Violations
-	for i, p := range spec.Placements {
-		tx.checkClusters(c.Path, v.In("spec").In("placements").At(i).In("clusters"), p.Clusters)
-	}
-	if err := conflictError(&v, "a placement names a cluster that does not exist: register it first"); err != nil {
-		return err
-	}
-	tx.checkLogicalCloud(c.New, &v)
-	return conflictError(&v, "it contradicts the logical cloud")
-}
-
-// samePlacement reports whether two versions of a group have the same
-// namespace, placements and sidecar scope.
-func samePlacement(a, b *intent.GroupSpec) bool {
-	return a.Namespace == b.Namespace && a.SidecarScope == b.SidecarScope && reflect.DeepEqual(a.Placements, b.Placements)
 }

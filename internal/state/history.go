@@ -80,20 +80,20 @@ type HistoryGap struct {
 }
 
 // recordHistory adds the changes of a command to the history.
-func (tx *txn) recordHistory(command Command, changes []Change) {
+func (tx *Txn) recordHistory(author string, changes []Change) {
 	sideEffects := tx.sideEffects()
 	for i, c := range changes {
 		if c.Path.Kind() == intent.KindGeneratorResult { // nobody edits them, and they would displace the edits of others
 			if cluster := c.Path.ResultCluster(); tx.next.Get(cluster) != nil {
-				tx.historyGaps().Set(cluster, tx.next.revision)
+				writable(tx, &tx.next.gaps).Set(cluster, tx.next.revision)
 			}
 			continue
 		}
 		if c.New == nil && c.Path.Kind() == intent.KindCluster {
-			tx.historyGaps().Delete(c.Path)
+			writable(tx, &tx.next.gaps).Delete(c.Path)
 		}
 		writable(tx, &tx.next.history.entries)
-		tx.next.history.append(HistoryEntry{Revision: tx.next.revision, Nth: i, At: tx.next.at, By: command.By, Path: c.Path, Effect: c.Effect(), Before: c.Old, sideEffects: sideEffects})
+		tx.next.history.append(HistoryEntry{Revision: tx.next.revision, Nth: i, At: tx.next.at, By: author, Path: c.Path, Effect: c.Effect(), Before: c.Old, sideEffects: sideEffects})
 		sideEffects = nil
 	}
 }
@@ -177,9 +177,9 @@ func (s *Set) Version(p intent.Path, version string) *intent.Object {
 
 // breakHistory notes that the history lacks something that the objects of all clusters
 // depend on, such as a setting.
-func (tx *txn) breakHistory() {
+func (tx *Txn) breakHistory() {
 	if tx.next.revision > 0 {
-		tx.historyGaps().Set("", tx.next.revision)
+		writable(tx, &tx.next.gaps).Set("", tx.next.revision)
 	}
 }
 
@@ -206,9 +206,8 @@ func (s *Set) ExactSince(cluster intent.Path) (since intent.Revision, isBeginnin
 // from s to it. The Set is for reading. Its other content, such as leases, is that of s.
 // It is accurate only for revisions from [Set.ExactSince] on.
 func (s *Set) AsOf(r intent.Revision) (*Set, []Change) {
-	tx := begin(s, s.at)
+	tx := begin(s.untracked(), s.at)
 	tx.next.revision = r
-	tx.next.journal = journal{} // its stagings would displace the current ones
 	objects := map[intent.Path]*intent.Object{}
 	for e := range s.History() {
 		if e.Revision <= r {
@@ -220,22 +219,13 @@ func (s *Set) AsOf(r intent.Revision) (*Set, []Change) {
 			continue
 		}
 		for _, v := range e.sideEffects.ReleasedVIPs {
-			tx.vips().Set(v.Host, v.VIP)
+			writable(tx, &tx.next.vips).Set(v.Host, v.VIP)
 		}
 	}
-	// The index of an object depends on its group, so groups come back first and go last.
-	paths := slices.Sorted(maps.Keys(objects))
-	for _, p := range paths {
-		if objects[p] != nil {
-			tx.replace(p, tx.next.Get(p), objects[p])
-		}
+	for _, p := range slices.Sorted(maps.Keys(objects)) {
+		tx.replace(p, objects[p])
 	}
-	for _, p := range slices.Backward(paths) {
-		if old := tx.next.Get(p); old != nil && objects[p] == nil {
-			tx.replace(p, old, nil)
-		}
-	}
-	return tx.next, tx.changes()
+	return tx.next, tx.Changes()
 }
 
 // oldestFirst returns the entries in the order of the changes.
@@ -246,7 +236,7 @@ func (s *Set) oldestFirst() []*HistoryEntry {
 }
 
 // sideEffects returns the side effects of the command, or nil.
-func (tx *txn) sideEffects() *SideEffects {
+func (tx *Txn) sideEffects() *SideEffects {
 	if len(tx.releasedVIPs) == 0 {
 		return nil
 	}

@@ -30,7 +30,7 @@ func TestAsOfProperties(t *testing.T) {
 			}
 			if rapid.IntRange(0, 49).Draw(rt, "restore") == 31 {
 				revisions := slices.Sorted(maps.Keys(sets))
-				commands = partsOf(rt, sets[rapid.SampledFrom(revisions).Draw(rt, "backup")].WithoutPendingRestore(), fmt.Sprint("restore-", i), 2)
+				commands = partsOf(rt, sets[rapid.SampledFrom(revisions).Draw(rt, "backup")].ForBackup(), fmt.Sprint("restore-", i), 2)
 			}
 			for _, c := range commands {
 				if next, _, err := s.Apply(c); err == nil {
@@ -77,7 +77,7 @@ func TestAsOfProperties(t *testing.T) {
 func generated(t testingT, s *Set) string {
 	t.Helper()
 	var b strings.Builder
-	for r := range s.WithoutPendingRestore().Records() {
+	for r := range s.ForBackup().Records() {
 		if r.Object == nil {
 			continue
 		}
@@ -88,7 +88,7 @@ func generated(t testingT, s *Set) string {
 		fmt.Fprintf(&b, "%s\n", data)
 	}
 	open(s.index).Scan(func(key string, p intent.Path) bool {
-		if !strings.HasPrefix(key, string(byVIP)+"\x00") {
+		if !strings.HasPrefix(key, string(ByVIP)+"\x00") {
 			fmt.Fprintf(&b, "%q %s\n", key, p)
 		}
 		return true

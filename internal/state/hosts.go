@@ -10,19 +10,19 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// entryHosts returns the hosts of a ServiceEntry, and nothing for other kinds.
-func entryHosts(o *intent.KubernetesObject) []string {
+// EntryHosts returns the hosts of a ServiceEntry, and nothing for other kinds.
+func EntryHosts(o *intent.KubernetesObject) []string {
 	if o.Kind != "ServiceEntry" {
 		return nil
 	}
 	return specHosts(o)
 }
 
-// ruleHosts returns the host of a DestinationRule that would compete with the generated rule if the
+// RuleHosts returns the host of a DestinationRule that would compete with the generated rule if the
 // host were a global name: istiod takes the traffic policy of the older one. It returns nothing for
 // other kinds, for a rule with a workload selector, which always comes first, and for Kubernetes
 // names, whose rules a mesh has before its services get intents.
-func ruleHosts(o *intent.KubernetesObject) []string {
+func RuleHosts(o *intent.KubernetesObject) []string {
 	var spec struct {
 		Host             string
 		WorkloadSelector *struct{}
@@ -58,15 +58,15 @@ func (s *Set) inboundsRoutedBy(o *intent.KubernetesObject, namespace string) []i
 	var out []intent.Path
 	hasServiceName := false
 	for _, host := range routedHosts(o, namespace) {
-		out = slices.AppendSeq(out, s.lookup(byHost, host))
+		out = slices.AppendSeq(out, s.Lookup(ByHost, host))
 		if name, rest, _ := strings.Cut(strings.TrimSuffix(host, ".svc"), "."); strings.HasSuffix(host, ".svc") {
-			out = slices.AppendSeq(out, s.lookup(byService, rest+"/"+name))
+			out = slices.AppendSeq(out, s.Lookup(ByService, rest+"/"+name))
 			hasServiceName = true
 		}
 	}
 	if hasServiceName { // a global name may also be a Kubernetes name with any cluster's domain
 		for _, h := range specHosts(o) {
-			out = slices.AppendSeq(out, s.lookup(byHost, h))
+			out = slices.AppendSeq(out, s.Lookup(ByHost, h))
 		}
 	}
 	return out
@@ -83,7 +83,7 @@ func (s *Set) VirtualServicesOf(in *intent.Object) iter.Seq2[*intent.Object, str
 	return func(yield func(*intent.Object, string) bool) {
 		service := in.Spec.(*intent.InboundSpec).ServiceName + "." + s.Namespace(in.Path) + ".svc"
 		for _, host := range []string{routedHost(s.Host(in), ""), service} {
-			for resource := range s.lookup(byRouteHost, host) {
+			for resource := range s.Lookup(ByRouteHost, host) {
 				if !yield(s.Get(resource), host) {
 					return
 				}
@@ -191,8 +191,8 @@ func (s *Set) namedHosts(o *intent.Object) []string {
 
 // ResourcesNaming lists the Istio resources that may be for a host, or route to it.
 func (s *Set) ResourcesNaming(host string) []*intent.Object {
-	out := slices.Collect(s.objectsAt(s.lookup(byNamedHost, routedHost(host, ""))))
-	return slices.AppendSeq(out, s.objectsAt(s.lookup(byNamedHost, anyHost)))
+	out := slices.Collect(s.objectsAt(s.Lookup(ByNamedHost, routedHost(host, ""))))
+	return slices.AppendSeq(out, s.objectsAt(s.Lookup(ByNamedHost, anyHost)))
 }
 
 // RelatedByHost lists the inbounds, outbounds and Istio resources that may name a host
@@ -203,14 +203,14 @@ func (s *Set) RelatedByHost(o *intent.Object, most int) (related []intent.Path, 
 	if len(hosts) == 0 || hosts[0] == anyHost {
 		return nil, false
 	}
-	lookups := []iter.Seq[intent.Path]{s.lookup(byNamedHost, anyHost), s.lookupPrefix(byOutboundHost, "*"), s.lookupPrefix(byExternal, "*")}
+	lookups := []iter.Seq[intent.Path]{s.Lookup(ByNamedHost, anyHost), s.lookupPrefix(ByOutboundHost, "*"), s.lookupPrefix(ByExternal, "*")}
 	for _, host := range hosts {
-		lookups = append(lookups, s.lookup(byNamedHost, host))
-		for _, class := range []indexClass{byHost, byExternal, byOutboundHost} {
+		lookups = append(lookups, s.Lookup(ByNamedHost, host))
+		for _, class := range []Index{ByHost, ByExternal, ByOutboundHost} {
 			lookups = append(lookups, s.lookupPrefix(class, host)) // routedHost cuts off the domain of a cluster
 		}
 		if words := strings.Split(host, "."); len(words) > 1 {
-			lookups = append(lookups, s.lookup(byService, words[1]+"/"+words[0]))
+			lookups = append(lookups, s.Lookup(ByService, words[1]+"/"+words[0]))
 		}
 	}
 	for _, paths := range lookups {

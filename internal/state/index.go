@@ -9,77 +9,82 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// An indexClass is one kind of question that the index answers. The index is a
-// single tree with keys of the form "class NUL value NUL path". It is computed
+// An Index maps values to the paths of objects. All indexes share a
+// single tree with keys of the form "index NUL value NUL path". It is computed
 // from the objects by keysOf and not stored.
-type indexClass string
+type Index string
 
+// The indexes.
 const (
-	byHost            indexClass = "host"         // global host → inbound
-	byService         indexClass = "service"      // namespace/service → inbound
-	byPodLabel        indexClass = "pods"         // namespace/appLabel → inbound
-	byVIP             indexClass = "vip"          // address → host, or the rollout that has reserved it
-	byIstioResource   indexClass = "resource"     // group/Kind/namespace/name → Istio resource
-	byOutbound        indexClass = "outbound"     // namespace/host → outbound
-	byOutboundHost    indexClass = "outhost"      // outside host → outbound
-	byOutboundService indexClass = "outname"      // namespace/service, if the outside host is a Kubernetes name → outbound
-	byOutboundAddress indexClass = "outaddress"   // namespace/address/port, if calls are recognized by them → outbound
-	byOutboundVIP     indexClass = "outvip"       // outside host that needs virtual addresses → outbound
-	byEntryHost       indexClass = "entryhost"    // host of a ServiceEntry → Istio resource
-	byAuthority       indexClass = "authority"    // name at which an istiod connects → cluster
-	byLabel           indexClass = "label"        // key=value → cluster, unless it is quarantined
-	byCluster         indexClass = "cluster"      // cluster → group or Istio resource that names it
-	bySelecting       indexClass = "selecting"    // "" → group or Istio resource with a selector
-	byClientGroup     indexClass = "clientgroup"  // group → client of another group's service
-	byEntryAddress    indexClass = "entryaddress" // address of a ServiceEntry → Istio resource
-	byRuleHost        indexClass = "rulehost"     // see ruleHosts → Istio resource
+	ByHost            Index = "host"         // global host → inbound
+	ByService         Index = "service"      // namespace/service → inbound
+	ByPodLabel        Index = "pods"         // namespace/appLabel → inbound
+	ByVIP             Index = "vip"          // address → host, or the rollout that has reserved it
+	ByIstioResource   Index = "resource"     // group/Kind/namespace/name → Istio resource
+	ByOutbound        Index = "outbound"     // namespace/host → outbound
+	ByOutboundHost    Index = "outhost"      // outside host → outbound
+	ByOutboundService Index = "outname"      // namespace/service, if the outside host is a Kubernetes name → outbound
+	ByOutboundAddress Index = "outaddress"   // namespace/address/port, if calls are recognized by them → outbound
+	ByOutboundVIP     Index = "outvip"       // outside host that needs virtual addresses → outbound
+	ByEntryHost       Index = "entryhost"    // host of a ServiceEntry → Istio resource
+	ByAuthority       Index = "authority"    // name at which an istiod connects → cluster
+	ByLabel           Index = "label"        // key=value → cluster, unless it is quarantined
+	ByCluster         Index = "cluster"      // cluster → group or Istio resource that names it
+	BySelecting       Index = "selecting"    // "" → group or Istio resource with a selector
+	ByClientGroup     Index = "clientgroup"  // group → client of another group's service
+	ByEntryAddress    Index = "entryaddress" // address of a ServiceEntry → Istio resource
+	ByRuleHost        Index = "rulehost"     // see RuleHosts → Istio resource
 
-	byRoutedCluster   indexClass = "routedcluster" // cluster → routing rule that names it
-	byMirror          indexClass = "mirror"        // inbound → routing rule that mirrors calls to it
-	byRouteHost       indexClass = "routehost"     // host that a VirtualService routes → Istio resource
-	byNamedHost       indexClass = "namedhost"     // see namedHosts → Istio resource
-	byExternal        indexClass = "external"      // external name → inbound
-	byExternalDomain  indexClass = "externalzone"  // see domainsAbove → inbound
-	byExternalPort    indexClass = "externalport"  // exposed plain TCP port → inbound
-	byCertificate     indexClass = "certificate"   // see certificateKey → inbound
-	byNamespace       indexClass = "namespace"     // namespace and cluster, or "" for a selector → group with that namespace
-	byLogicalCloud    indexClass = "cloud"         // logical cloud → group that names it
-	bySidecarScope    indexClass = "scope"         // namespace → group that asks for its sidecarScope
-	bySubject         indexClass = "subject"       // user or group → role binding
-	byEdge            indexClass = "edge"          // cluster and subject → binding of the role edge
-	byGenerated       indexClass = "generated"     // name or host of a generated object → generator result
-	byClientNamespace indexClass = "clientns"      // namespace and group → client of an app of the group that names the namespace
-	byDataPlane       indexClass = "dataplane"     // "" → cluster or group that names a data plane
-	byInstanceHost    indexClass = "instancehost"  // see hostOfInstance → inbound, outbound or ServiceEntry
-	byScopeLabel      indexClass = "scopelabel"    // key of a label → inbound with that scope
-	byKeySet          indexClass = "keyset"        // jwksUri → inbound
-	byActiveRollout   indexClass = "rollout"       // "" → rollout that has not ended
-	byRolloutGroup    indexClass = "rolloutgroup"  // group or cluster → active rollout that writes there
-	byRolloutShare    indexClass = "rolloutshare"  // see shareKeys → rollout
+	ByRoutedCluster   Index = "routedcluster" // cluster → routing rule that names it
+	ByMirror          Index = "mirror"        // inbound → routing rule that mirrors calls to it
+	ByRouteHost       Index = "routehost"     // host that a VirtualService routes → Istio resource
+	ByNamedHost       Index = "namedhost"     // see namedHosts → Istio resource
+	ByExternal        Index = "external"      // external name → inbound
+	ByExternalDomain  Index = "externalzone"  // see domainsAbove → inbound
+	ByExternalPort    Index = "externalport"  // exposed plain TCP port → inbound
+	ByCertificate     Index = "certificate"   // see certificateKey → inbound
+	ByNamespace       Index = "namespace"     // namespace and cluster, or "" for a selector → group with that namespace
+	ByLogicalCloud    Index = "cloud"         // logical cloud → group that names it
+	BySidecarScope    Index = "scope"         // namespace → group that asks for its sidecarScope
+	BySubject         Index = "subject"       // user or group → role binding
+	ByEdge            Index = "edge"          // cluster and subject → binding of the role edge
+	ByGenerated       Index = "generated"     // name or host of a generated object → generator result
+	ByClientNamespace Index = "clientns"      // namespace and group → client of an app of the group that names the namespace
+	ByDataPlane       Index = "dataplane"     // "" → cluster or group that names a data plane
+	ByInstanceHost    Index = "instancehost"  // see hostOfInstance → inbound, outbound or ServiceEntry
+	ByScopeLabel      Index = "scopelabel"    // key of a label → inbound with that scope
+	ByKeySet          Index = "keyset"        // jwksUri → inbound
+	ByActiveRollout   Index = "rollout"       // "" → rollout that has not ended
+	ByRolloutGroup    Index = "rolloutgroup"  // group or cluster → active rollout that writes there
+	ByRolloutShare    Index = "rolloutshare"  // see RolloutShares → rollout
 
-	byRetainedPods   indexClass = "retainedpods"   // see [intent.AppPods.Key] → retention
-	byRetainedHost   indexClass = "retainedhost"   // former global host → retention
-	byRetainedServer indexClass = "retainedserver" // each of its servers, and "" if it has any → retention
+	ByRetainedPods   Index = "retainedpods"   // see [intent.AppPods.Key] → retention
+	ByRetainedHost   Index = "retainedhost"   // former global host → retention
+	ByRetainedServer Index = "retainedserver" // each of its servers, and "" if it has any → retention
 )
 
-func indexKey(c indexClass, value string, p intent.Path) string {
+func indexKey(c Index, value string, p intent.Path) string {
 	return string(c) + "\x00" + value + "\x00" + string(p)
 }
 
-// lookup yields the paths that the index has for a class and value, in path
+// Lookup yields the paths that the index has for a class and value, in path
 // order.
-func (s *Set) lookup(c indexClass, value string) iter.Seq[intent.Path] {
-	return s.lookupPrefix(c, value+"\x00")
+func (s *Set) Lookup(c Index, value string) iter.Seq[intent.Path] {
+	track(s.reads, c, value)
+	return func(yield func(intent.Path) bool) { s.scanIndex(string(c)+"\x00"+value+"\x00", yield) }
 }
 
 // lookupPrefix yields the paths of all values of a class that have a prefix.
-func (s *Set) lookupPrefix(c indexClass, prefix string) iter.Seq[intent.Path] {
+func (s *Set) lookupPrefix(c Index, prefix string) iter.Seq[intent.Path] {
+	if s.reads != nil {
+		s.reads.add(prefixKey(c, prefix))
+	}
 	return func(yield func(intent.Path) bool) { s.scanIndex(string(c)+"\x00"+prefix, yield) }
 }
 
 //go:noinline
 func (s *Set) scanIndex(prefix string, yield func(intent.Path) bool) {
-	openPrefix(s.index, prefix).Ascend(prefix, func(key string, p intent.Path) bool {
+	open(s.index).Ascend(prefix, func(key string, p intent.Path) bool {
 		return strings.HasPrefix(key, prefix) && yield(p)
 	})
 }
@@ -96,8 +101,8 @@ func (s *Set) objectsAt(paths iter.Seq[intent.Path]) iter.Seq[*intent.Object] {
 }
 
 // has reports whether the index has anything for a class and value.
-func (s *Set) has(c indexClass, value string) bool {
-	for range s.lookup(c, value) {
+func (s *Set) has(c Index, value string) bool {
+	for range s.Lookup(c, value) {
 		return true
 	}
 	return false
@@ -107,32 +112,32 @@ func (s *Set) has(c indexClass, value string) bool {
 // Istio resources also depend on their group's namespace.
 func (s *Set) keysOf(o *intent.Object) []string {
 	var keys []string
-	add := func(c indexClass, value string) { keys = append(keys, indexKey(c, value, o.Path)) }
+	add := func(c Index, value string) { keys = append(keys, indexKey(c, value, o.Path)) }
 	switch spec := o.Spec.(type) {
 	case *intent.ClusterSpec:
 		for _, a := range spec.Authorities {
-			add(byAuthority, a)
+			add(ByAuthority, a)
 		}
 		for k, v := range o.Metadata.Labels {
 			if !o.IsQuarantined() {
-				add(byLabel, k+"="+v)
+				add(ByLabel, k+"="+v)
 			}
 		}
 	case *intent.GroupSpec:
-		if cloud := logicalCloudOf(o); cloud != "" {
-			add(byLogicalCloud, string(cloud))
+		if cloud := LogicalCloudOf(o); cloud != "" {
+			add(ByLogicalCloud, string(cloud))
 		}
 		if spec.SidecarScope {
-			add(bySidecarScope, spec.Namespace)
+			add(BySidecarScope, spec.Namespace)
 		}
 	case *intent.InboundSpec:
 		s.addInboundKeys(o, spec, add)
 	case *intent.ClientSpec:
 		if spec.Group != nil {
-			add(byClientGroup, string(spec.Group.Path()))
+			add(ByClientGroup, string(spec.Group.Path()))
 		}
 		for _, ns := range spec.Namespaces {
-			add(byClientNamespace, ns+string(intent.ClientGroup(o)))
+			add(ByClientNamespace, ns+string(intent.ClientGroup(o)))
 		}
 	case *intent.OutboundSpec:
 		addOutboundKeys(s.Namespace(o.Path), spec, add)
@@ -146,101 +151,101 @@ func (s *Set) keysOf(o *intent.Object) []string {
 		addRetentionKeys(spec, add)
 	case *intent.RoleBindingSpec:
 		for _, subject := range spec.Subjects {
-			add(bySubject, subjectKey(subject))
+			add(BySubject, subjectKey(subject))
 			if spec.Role == intent.Edge {
-				add(byEdge, spec.Cluster+"/"+subjectKey(subject))
+				add(ByEdge, spec.Cluster+"/"+subjectKey(subject))
 			}
 		}
 	case *intent.RoutingRuleSpec:
 		for _, split := range spec.Split {
 			if split.Cluster != "" {
-				add(byRoutedCluster, string(intent.ParseClusterName(split.Cluster)))
+				add(ByRoutedCluster, string(intent.ParseClusterName(split.Cluster)))
 			}
 		}
 		if other := spec.MirrorTarget(o.Path); other != "" {
-			add(byMirror, string(other))
+			add(ByMirror, string(other))
 		}
 	}
 	if hasAmbientFields(o) {
-		add(byDataPlane, "")
+		add(ByDataPlane, "")
 	}
 	addClusterKeys(o, add)
 	return keys
 }
 
-func (s *Set) addInboundKeys(o *intent.Object, spec *intent.InboundSpec, add func(indexClass, string)) {
-	add(byHost, s.Host(o))
-	add(byInstanceHost, hostOfInstance(s.Host(o)))
-	add(byService, s.Namespace(o.Path)+"/"+spec.ServiceName)
-	add(byPodLabel, s.Namespace(o.Path)+"/"+spec.AppLabel)
+func (s *Set) addInboundKeys(o *intent.Object, spec *intent.InboundSpec, add func(Index, string)) {
+	add(ByHost, s.Host(o))
+	add(ByInstanceHost, hostOfInstance(s.Host(o)))
+	add(ByService, s.Namespace(o.Path)+"/"+spec.ServiceName)
+	add(ByPodLabel, s.Namespace(o.Path)+"/"+spec.AppLabel)
 	if key := spec.Scope.Label(); key != "" {
-		add(byScopeLabel, key)
+		add(ByScopeLabel, key)
 	}
 	if host := s.ExternalHost(o); host != "" {
-		add(byExternal, host)
+		add(ByExternal, host)
 		for _, domain := range domainsAbove(host) {
-			add(byExternalDomain, domain)
+			add(ByExternalDomain, domain)
 		}
 	}
 	for _, rule := range spec.JWT {
 		if rule.HasKeySet() {
-			add(byKeySet, rule.JWKSURI)
+			add(ByKeySet, rule.JWKSURI)
 		}
 	}
 	if key := certificateKey(spec); key != "" {
-		add(byCertificate, key)
+		add(ByCertificate, key)
 	}
 	exposures, _ := spec.Exposures()
 	for _, e := range exposures {
 		if e.IngressPort == intent.IngressServicePort {
-			add(byExternalPort, strconv.Itoa(e.Port.Port))
+			add(ByExternalPort, strconv.Itoa(e.Port.Port))
 		}
 	}
 }
 
-func (s *Set) addResourceKeys(o *intent.Object, spec *intent.IstioResourceSpec, add func(indexClass, string)) {
-	add(byIstioResource, s.istioResourceKey(o))
+func (s *Set) addResourceKeys(o *intent.Object, spec *intent.IstioResourceSpec, add func(Index, string)) {
+	add(ByIstioResource, s.istioResourceKey(o))
 	for _, h := range s.namedHosts(o) {
-		add(byNamedHost, h)
+		add(ByNamedHost, h)
 	}
-	for _, h := range entryHosts(&spec.Resource) {
+	for _, h := range EntryHosts(&spec.Resource) {
 		if field.CheckHost(strings.TrimPrefix(h, "*.")) == "" {
-			add(byEntryHost, h)
-			add(byInstanceHost, hostOfInstance(h))
+			add(ByEntryHost, h)
+			add(ByInstanceHost, hostOfInstance(h))
 		}
 	}
-	for _, h := range ruleHosts(&spec.Resource) {
-		add(byRuleHost, h)
+	for _, h := range RuleHosts(&spec.Resource) {
+		add(ByRuleHost, h)
 	}
-	for _, address := range entryAddresses(&spec.Resource) {
-		if prefix, ok := prefixOf(address); ok {
-			add(byEntryAddress, prefix.String())
+	for _, address := range EntryAddresses(&spec.Resource) {
+		if prefix, ok := PrefixOf(address); ok {
+			add(ByEntryAddress, prefix.String())
 		}
 	}
 	for _, h := range routedHosts(&spec.Resource, s.ResourceNamespace(o)) {
 		if !strings.ContainsRune(h, 0) { // NUL separates the parts of a key
-			add(byRouteHost, h)
+			add(ByRouteHost, h)
 		}
 	}
 }
 
 // addClusterKeys adds the keys of the clusters that an object chooses.
-func addClusterKeys(o *intent.Object, add func(indexClass, string)) {
+func addClusterKeys(o *intent.Object, add func(Index, string)) {
 	group, isGroup := o.Spec.(*intent.GroupSpec)
 	for _, c := range clusterChoices(o) {
 		for _, r := range c.Clusters {
 			if r.ClusterLabel != "" {
 				continue
 			}
-			add(byCluster, string(r.Path()))
+			add(ByCluster, string(r.Path()))
 			if isGroup {
-				add(byNamespace, group.Namespace+string(r.Path()))
+				add(ByNamespace, group.Namespace+string(r.Path()))
 			}
 		}
 		if c.SelectsByLabel() {
-			add(bySelecting, "")
+			add(BySelecting, "")
 			if isGroup {
-				add(byNamespace, group.Namespace)
+				add(ByNamespace, group.Namespace)
 			}
 		}
 	}
@@ -275,15 +280,30 @@ func (s *Set) keysOfAll(objects []*intent.Object) map[string]intent.Path {
 
 // reindex replaces one set of index keys with another. Most edits change no
 // key, and then the index is not even copied.
-func (tx *txn) reindex(was, is map[string]intent.Path) {
+func (tx *Txn) reindex(was, is map[string]intent.Path) {
 	for key := range was {
 		if _, stays := is[key]; !stays {
-			tx.index().Delete(key)
+			tx.setIndex(key, "")
 		}
 	}
 	for key, p := range is {
 		if _, known := was[key]; !known {
-			tx.index().Set(key, p)
+			tx.setIndex(key, p)
 		}
+	}
+}
+
+// setIndex adds an entry to the index, or deletes the entry if p is "".
+func (tx *Txn) setIndex(key string, p intent.Path) {
+	if p == "" {
+		writable(tx, &tx.next.index).Delete(key)
+	} else {
+		writable(tx, &tx.next.index).Set(key, p)
+	}
+	if tx.writes != nil {
+		index, rest, _ := strings.Cut(key, "\x00")
+		value, _, _ := strings.Cut(rest, "\x00")
+		track(tx.writes, index, value)
+		tx.writes.add(prefixKey(Index(index), value))
 	}
 }

@@ -18,15 +18,15 @@ func hostOfInstance(host string) string {
 	return ""
 }
 
-// inboundsClaiming yields the inbounds that have a host as their global name, or among their per-cluster names.
-func (s *Set) inboundsClaiming(host string) iter.Seq[intent.Path] {
+// InboundsClaiming yields the inbounds that have a host as their global name, or among their per-cluster names.
+func (s *Set) InboundsClaiming(host string) iter.Seq[intent.Path] {
 	return func(yield func(intent.Path) bool) {
-		for p := range s.lookup(byHost, host) {
+		for p := range s.Lookup(ByHost, host) {
 			if !yield(p) {
 				return
 			}
 		}
-		for p := range s.lookup(byHost, hostOfInstance(host)) {
+		for p := range s.Lookup(ByHost, hostOfInstance(host)) {
 			if s.Get(p).Spec.(*intent.InboundSpec).PerClusterNames && !yield(p) {
 				return
 			}

@@ -155,7 +155,7 @@ func checkRuleInvariants(t testingT, s *Set, p intent.Path, r *intent.RoutingRul
 	if in := s.Get(p.Inbound()).Spec.(*intent.InboundSpec); !in.IsHTTP() && len(r.Match)+len(names) > 0 {
 		t.Fatalf("%s matches calls of a service that speaks %s", p, in.Protocol)
 	}
-	for other := range s.rulesOfService(s.Get(p.Inbound())) {
+	for other := range s.RulesOfService(s.Get(p.Inbound())) {
 		theirs := other.Spec.(*intent.RoutingRuleSpec)
 		if other.Path != p && theirs.Priority == r.Priority && len(theirs.Match)+len(r.Match) == 0 {
 			t.Fatalf("%s and %s match every call with one priority", p, other.Path)

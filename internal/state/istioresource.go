@@ -22,28 +22,7 @@ func (s *Set) ResourceNamespace(o *intent.Object) string {
 // ResourcesIn yields the Istio resources of an API group and kind in a
 // namespace, for any cluster.
 func (s *Set) ResourcesIn(apiGroup, kind, namespace string) iter.Seq[*intent.Object] {
-	return s.objectsAt(s.lookupPrefix(byIstioResource, apiGroup+"/"+kind+"/"+namespace+"/"))
-}
-
-// checkResource requires that an Istio resource is unique on each of its
-// clusters, and that it takes neither the global host of an inbound nor the
-// place of a generated Sidecar.
-func (tx *txn) checkResource(o *intent.Object) error {
-	spec := o.Spec.(*intent.IstioResourceSpec)
-	var v field.Violations
-	tx.checkAddresses(entryAddresses(&spec.Resource), v.In("spec").In("resource").In("spec").In("addresses"))
-	for i, h := range entryHosts(&spec.Resource) {
-		for other := range tx.next.inboundsClaiming(h) {
-			v.In("spec").In("resource").In("spec").In("hosts").At(i).Add("host %q is claimed by %s", h, other)
-		}
-	}
-	for _, h := range ruleHosts(&spec.Resource) {
-		for other := range tx.next.lookup(byHost, h) {
-			v.In("spec").In("resource").In("spec").In("host").Add("%q is the global name of %s, and istiod would follow the older of two DestinationRules: "+
-				"set trafficPolicy in that intent, or give this rule a workloadSelector", h, other)
-		}
-	}
-	return tx.checkConflicts(o, &v)
+	return s.objectsAt(s.lookupPrefix(ByIstioResource, apiGroup+"/"+kind+"/"+namespace+"/"))
 }
 
 // findResourceConflicts finds the Istio resources with the same name, and the outbounds for the hosts of a ServiceEntry.
@@ -53,14 +32,14 @@ func (f *conflictFinder) findResourceConflicts() {
 	if slices.Contains([]string{"AuthorizationPolicy", "PeerAuthentication", "NetworkPolicy"}, resource.Kind) {
 		part = PolicyNamePart
 	}
-	for other := range f.set.objectsAt(f.set.lookup(byIstioResource, f.set.istioResourceKey(f.own))) {
+	for other := range f.set.objectsAt(f.set.Lookup(ByIstioResource, f.set.istioResourceKey(f.own))) {
 		f.compare(part, other, func(v *field.Violations, cluster string) {
 			v.In("resource").In("metadata").In("name").Add("%s %s/%s on cluster %s is given by %s",
 				resource.Kind, f.set.ResourceNamespace(f.own), resource.Metadata.Name, cluster, other.Path)
 		})
 	}
-	for i, host := range entryHosts(resource) {
-		for other := range f.set.objectsAt(f.set.lookup(byOutboundHost, host)) {
+	for i, host := range EntryHosts(resource) {
+		for other := range f.set.objectsAt(f.set.Lookup(ByOutboundHost, host)) {
 			f.compare(WholeIntent, other, func(v *field.Violations, _ string) {
 				v.In("resource").In("spec").In("hosts").At(i).Add("host %q is claimed by %s", host, other.Path)
 			})
@@ -71,25 +50,13 @@ func (f *conflictFinder) findResourceConflicts() {
 // ResourcesWithAddress yields the Istio resources whose ServiceEntry has an address or a range of
 // addresses, however it is written.
 func (s *Set) ResourcesWithAddress(address string) iter.Seq[*intent.Object] {
-	prefix, _ := prefixOf(address) // the index has no invalid prefix
-	return s.objectsAt(s.lookup(byEntryAddress, prefix.String()))
+	prefix, _ := PrefixOf(address) // the index has no invalid prefix
+	return s.objectsAt(s.Lookup(ByEntryAddress, prefix.String()))
 }
 
-// checkAddresses refuses the virtual addresses of global names in a ServiceEntry or
-// an outbound. Proxies would send calls of those names there.
-func (tx *txn) checkAddresses(addresses []string, v *field.Violations) {
-	for i, text := range addresses {
-		for _, kept := range []netip.Prefix{tx.next.settings.VIPv4, tx.next.settings.VIPv6} {
-			if prefix, ok := prefixOf(text); ok && prefix.Overlaps(kept) {
-				v.At(i).Add("%s is in %s, which is kept for the addresses of global names", text, kept)
-			}
-		}
-	}
-}
-
-// entryAddresses returns the addresses of a ServiceEntry, and nothing for other
+// EntryAddresses returns the addresses of a ServiceEntry, and nothing for other
 // kinds.
-func entryAddresses(o *intent.KubernetesObject) []string {
+func EntryAddresses(o *intent.KubernetesObject) []string {
 	var spec struct {
 		Addresses []string `json:"addresses"`
 	}
@@ -99,9 +66,9 @@ func entryAddresses(o *intent.KubernetesObject) []string {
 	return spec.Addresses
 }
 
-// prefixOf parses an address or a range of addresses. An IPv4 address in IPv6
+// PrefixOf parses an address or a range of addresses. An IPv4 address in IPv6
 // notation becomes IPv4.
-func prefixOf(text string) (netip.Prefix, bool) {
+func PrefixOf(text string) (netip.Prefix, bool) {
 	if addr, err := netip.ParseAddr(text); err == nil {
 		addr = addr.Unmap()
 		return netip.PrefixFrom(addr, addr.BitLen()), true

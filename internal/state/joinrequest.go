@@ -2,7 +2,6 @@ package state
 
 import (
 	"iter"
-	"slices"
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -56,20 +55,4 @@ func (s *Set) Replace(p intent.Path, spec intent.Spec) intent.Op {
 // the object has changed meanwhile.
 func DeleteOp(o *intent.Object) intent.Op {
 	return intent.Op{Method: intent.Delete, Path: o.Path, IfMatch: []string{o.Metadata.ResourceVersion}}
-}
-
-// keepJoinRequests keeps the store's own shared tokens and join requests in a restore. Those of
-// the backup may have been revoked or denied since.
-func (tx *txn) keepJoinRequests() {
-	for _, k := range []intent.Kind{intent.KindSharedToken, intent.KindJoinRequest} {
-		tx.next.objects[slices.Index(intent.AllKinds, k)] = tx.base.tree(k)
-	}
-}
-
-// keepAuthorityKeys lets a new agent authority inherit the keys of the earlier certificates that
-// it still lists.
-func keepAuthorityKeys(o, old *intent.Object) {
-	if spec, ok := o.Spec.(*intent.AgentAuthoritySpec); ok && old != nil {
-		o.Spec = spec.WithKeysOf(old.Spec.(*intent.AgentAuthoritySpec))
-	}
 }

@@ -17,7 +17,7 @@ func (s *Set) KeySet(uri string) intent.KeySetSpec {
 }
 
 // InboundsWithKeySet yields the inbounds that take keys from a jwksUri.
-func (s *Set) InboundsWithKeySet(uri string) iter.Seq[intent.Path] { return s.lookup(byKeySet, uri) }
+func (s *Set) InboundsWithKeySet(uri string) iter.Seq[intent.Path] { return s.Lookup(ByKeySet, uri) }
 
 // KeySetURIs returns the URIs whose keys some cluster needs, in order. They include those of active
 // rollouts. The cost does not depend on how many inbounds have each URI.
@@ -40,7 +40,7 @@ func (s *Set) KeySetURIs() []string {
 //
 //go:noinline
 func (s *Set) nextKeySetURI(after string) (uri string) {
-	const prefix = string(byKeySet) + "\x00"
+	const prefix = string(ByKeySet) + "\x00"
 	open(s.index).Ascend(prefix+after+"\x01", func(key string, _ intent.Path) bool {
 		if rest, ok := strings.CutPrefix(key, prefix); ok {
 			uri, _, _ = strings.Cut(rest, "\x00")

@@ -8,14 +8,18 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// maxLeases limits the leases of a store: a few for each cluster of a large
-// fleet. Expired leases count until their place is needed.
-const maxLeases = 20_000
-
 // Lease returns a lease by name, even if it has expired.
 //
 //go:noinline
-func (s *Set) Lease(name string) (intent.Lease, bool) { return open(s.leases).Get(name) }
+func (s *Set) Lease(name string) (intent.Lease, bool) {
+	track(s.reads, leaseSpace, name)
+	return get(s.leases, name)
+}
+
+// LeaseCount returns the number of leases, including expired ones.
+//
+//go:noinline
+func (s *Set) LeaseCount() int { return open(s.leases).Len() }
 
 // Leases yields all leases, in the order of their names.
 //
@@ -26,14 +30,14 @@ func (s *Set) Leases() iter.Seq[intent.Lease] {
 	}
 }
 
-// checkLease refuses a command that depends on a lease which somebody else has
+// CheckLease rejects a write that depends on a lease which somebody else has
 // acquired since. It ignores expiry: a token is valid until the lease is
 // acquired anew or released.
-func (s *Set) checkLease(l *intent.Lease) error {
+func (s *Set) CheckLease(l *intent.Lease) error {
 	if l == nil {
 		return nil
 	}
-	switch now, ok := open(s.leases).Get(l.Name); {
+	switch now, ok := s.Lease(l.Name); {
 	case !ok:
 		return intent.Errorf(intent.Precondition, "nobody holds the lease %s: acquire it before anything else", field.Clip(l.Name))
 	case now.Token != l.Token:
@@ -42,32 +46,47 @@ func (s *Set) checkLease(l *intent.Lease) error {
 	return nil
 }
 
-// applyLease applies an Acquire or Release command. Only a new grant makes a
-// revision, which becomes the lease's token; a renewal does not, so watchers
-// don't hear of it.
-func (s *Set) applyLease(c Command) (*Set, Result, error) {
-	r := Result{Revision: s.revision}
-	if c.Lease == nil || field.CheckName(c.Lease.Name) != "" {
-		return s, r, intent.Errorf(intent.Malformed, "a lease needs a name")
+// A LeaseChange acquires, renews or releases a lease. [Set.Apply] evaluates it, because the result depends on the
+// leader's clock.
+type LeaseChange struct {
+	intent.Lease          // with a token, the change applies only to the lease that has this token
+	IsRelease    bool     `json:"release,omitempty"`
+	Expired      []string `json:"expired,omitempty"` // other leases, which are deleted unless they were renewed
+}
+
+// ChangeLease adds a change of a lease to the outcome. Only a new grant creates a revision, which becomes the token.
+func (tx *Txn) ChangeLease(c LeaseChange) {
+	tx.outcome.Lease = &c
+	isGrant := !c.IsRelease && c.Token == 0
+	if isGrant {
+		tx.outcome.Revision = tx.next.revision
 	}
-	tx := begin(s, c.At)
-	tx.next.revision = s.revision
-	var err error
-	if c.Kind == Acquire {
-		r.Lease, err = tx.acquire(c.Lease)
-	} else {
-		err = tx.release(c.Lease)
+	if isGrant || c.IsRelease { // a renewal keeps the token valid
+		track(tx.writes, leaseSpace, c.Name)
 	}
-	if err != nil {
-		return s, r, err
+	for _, name := range c.Expired {
+		track(tx.writes, leaseSpace, name)
 	}
-	r.Revision = tx.next.revision
-	tx.rememberCommand(c, r)
-	return tx.next, r, nil
+}
+
+// applyLease applies a change, which may be nil, and returns the granted or renewed lease.
+func (tx *Txn) applyLease(c *LeaseChange) (*intent.Lease, error) {
+	if c == nil {
+		return nil, nil
+	}
+	for _, name := range c.Expired {
+		if l, _ := tx.next.Lease(name); !tx.next.at.Before(l.ExpiresAt) {
+			writable(tx, &tx.next.leases).Delete(name)
+		}
+	}
+	if c.IsRelease {
+		return nil, tx.release(&c.Lease)
+	}
+	return tx.acquire(&c.Lease)
 }
 
 // acquire grants a lease or, with a token, renews it.
-func (tx *txn) acquire(asked *intent.Lease) (*intent.Lease, error) {
+func (tx *Txn) acquire(asked *intent.Lease) (*intent.Lease, error) {
 	duration, err := time.ParseDuration(asked.Duration)
 	if err != nil || duration <= 0 {
 		return nil, intent.Errorf(intent.Malformed, "%q is not a duration", field.Clip(asked.Duration))
@@ -75,7 +94,7 @@ func (tx *txn) acquire(asked *intent.Lease) (*intent.Lease, error) {
 	l, ok := open(tx.next.leases).Get(asked.Name)
 	switch {
 	case asked.Token != 0:
-		if err := tx.next.checkLease(asked); err != nil {
+		if err := tx.next.CheckLease(asked); err != nil {
 			return nil, err
 		}
 		if asked.Holder != l.Holder {
@@ -84,43 +103,23 @@ func (tx *txn) acquire(asked *intent.Lease) (*intent.Lease, error) {
 	case ok && tx.next.at.Before(l.ExpiresAt):
 		return nil, intent.Errorf(intent.Conflict, "the lease %s is held by %s until %s", l.Name, field.Clip(l.Holder), l.ExpiresAt.Format(time.RFC3339Nano))
 	default:
-		if err := tx.dropExpiredLeases(); err != nil {
-			return nil, err
-		}
-		tx.next.revision++
 		l = intent.Lease{Name: asked.Name, Holder: asked.Holder, Token: tx.next.revision, GrantedAt: tx.next.at}
 	}
-	l.Duration, l.ExpiresAt = asked.Duration, normalizeTime(tx.next.at.Add(duration))
-	tx.leases().Set(l.Name, l)
+	l.Duration, l.ExpiresAt = asked.Duration, NormalizeTime(tx.next.at.Add(duration))
+	writable(tx, &tx.next.leases).Set(l.Name, l)
 	return &l, nil
 }
 
 // release ends a lease. Without a token it ends the lease whoever holds it.
-func (tx *txn) release(asked *intent.Lease) error {
+func (tx *Txn) release(asked *intent.Lease) error {
 	if _, ok := open(tx.next.leases).Get(asked.Name); !ok {
 		return intent.Errorf(intent.NotFound, "nobody holds the lease %s", asked.Name)
 	}
 	if asked.Token != 0 {
-		if err := tx.next.checkLease(asked); err != nil {
+		if err := tx.next.CheckLease(asked); err != nil {
 			return err
 		}
 	}
-	tx.leases().Delete(asked.Name)
+	writable(tx, &tx.next.leases).Delete(asked.Name)
 	return nil
-}
-
-// dropExpiredLeases removes expired leases when the maximum is reached.
-func (tx *txn) dropExpiredLeases() error {
-	if open(tx.next.leases).Len() < maxLeases {
-		return nil
-	}
-	for l := range tx.base.Leases() {
-		if !tx.next.at.Before(l.ExpiresAt) {
-			tx.leases().Delete(l.Name)
-		}
-	}
-	if open(tx.next.leases).Len() < maxLeases {
-		return nil
-	}
-	return intent.Errorf(intent.Conflict, "there are %d leases already, which is the limit: release some", maxLeases)
 }

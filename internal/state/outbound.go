@@ -14,29 +14,29 @@ import (
 // outside host, in path order. It includes the given one.
 func (s *Set) OutboundsWithSameHost(outbound *intent.Object) iter.Seq[*intent.Object] {
 	host := s.Namespace(outbound.Path) + "/" + outbound.Spec.(*intent.OutboundSpec).ExternalServiceName
-	return s.objectsAt(s.lookup(byOutbound, host))
+	return s.objectsAt(s.Lookup(ByOutbound, host))
 }
 
 // addOutboundKeys adds the keys of an outbound in its namespace.
-func addOutboundKeys(namespace string, o *intent.OutboundSpec, add func(indexClass, string)) {
+func addOutboundKeys(namespace string, o *intent.OutboundSpec, add func(Index, string)) {
 	host := o.ExternalServiceName
-	add(byOutbound, namespace+"/"+host)
-	add(byOutboundHost, host)
-	add(byInstanceHost, hostOfInstance(host))
+	add(ByOutbound, namespace+"/"+host)
+	add(ByOutboundHost, host)
+	add(ByInstanceHost, hostOfInstance(host))
 	for _, address := range o.Addresses() {
-		add(byOutboundAddress, outboundAddressKey(namespace, address, o.Port))
+		add(ByOutboundAddress, outboundAddressKey(namespace, address, o.Port))
 	}
 	if o.NeedsVIP() {
-		add(byOutboundVIP, host)
+		add(ByOutboundVIP, host)
 	}
-	if service := serviceOfHost(host); service != "" {
-		add(byOutboundService, service)
+	if service := ServiceOfHost(host); service != "" {
+		add(ByOutboundService, service)
 	}
 }
 
-// serviceOfHost returns namespace/service if a host is the Kubernetes name of a
+// ServiceOfHost returns namespace/service if a host is the Kubernetes name of a
 // service in any cluster domain, or "".
-func serviceOfHost(host string) string {
+func ServiceOfHost(host string) string {
 	words := strings.SplitN(host, ".", 4)
 	if len(words) == 2 || len(words) > 2 && words[2] == "svc" {
 		return words[1] + "/" + words[0]
@@ -48,42 +48,10 @@ func outboundAddressKey(namespace, address string, port int) string {
 	return namespace + "/" + address + "/" + strconv.Itoa(port)
 }
 
-// checkOutboundOrResource checks an outbound or Istio resource against the other
-// objects.
-func (tx *txn) checkOutboundOrResource(o *intent.Object) error {
-	if o.Kind() == intent.KindOutbound {
-		return tx.checkOutbound(o)
-	}
-	return tx.checkResource(o)
-}
-
-// checkOutbound requires that an outside host has one meaning per namespace and
-// cluster, and is not a name inside the mesh.
-//
-// Outbounds of the same host share one ServiceEntry. Istiod merges several only
-// if they are alike, and of several DestinationRules it uses the policy of one.
-// So outbounds of one host may differ only in their apps, ports and credentials.
-func (tx *txn) checkOutbound(o *intent.Object) error {
-	spec := o.Spec.(*intent.OutboundSpec)
-	var v field.Violations
-	at := v.In("spec").In("externalServiceName")
-	host := spec.ExternalServiceName
-	for other := range tx.next.inboundsClaiming(host) {
-		at.Add("host %q is the global name of %s: call that as its client", host, other)
-	}
-	if service := serviceOfHost(host); service != "" {
-		for other := range tx.next.lookup(byService, service) {
-			at.Add("host %q is the Kubernetes name of the service of %s: call that as its client", host, other)
-		}
-	}
-	tx.checkAddresses(spec.Endpoints, v.In("spec").In("endpoints"))
-	return tx.checkConflicts(o, &v)
-}
-
 // findOutboundConflicts finds the intents that give an outbound's host or addresses another meaning.
 func (f *conflictFinder) findOutboundConflicts() {
 	spec := f.own.Spec.(*intent.OutboundSpec)
-	for other := range f.set.objectsAt(f.set.lookup(byEntryHost, spec.ExternalServiceName)) {
+	for other := range f.set.objectsAt(f.set.Lookup(ByEntryHost, spec.ExternalServiceName)) {
 		f.compare(WholeIntent, other, func(v *field.Violations, cluster string) {
 			v.In("externalServiceName").Add("host %q on cluster %s is claimed by the ServiceEntry in %s", spec.ExternalServiceName, cluster, other.Path)
 		})
@@ -131,7 +99,7 @@ func checkSharedPort(o *intent.OutboundSpec, v *field.Violations, other *intent.
 // address and port.
 func (f *conflictFinder) findSameAddresses(spec *intent.OutboundSpec) {
 	for i, address := range spec.Addresses() {
-		for other := range f.set.objectsAt(f.set.lookup(byOutboundAddress, outboundAddressKey(f.set.Namespace(f.own.Path), address, spec.Port))) {
+		for other := range f.set.objectsAt(f.set.Lookup(ByOutboundAddress, outboundAddressKey(f.set.Namespace(f.own.Path), address, spec.Port))) {
 			if other.Spec.(*intent.OutboundSpec).ExternalServiceName == spec.ExternalServiceName {
 				continue
 			}

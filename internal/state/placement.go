@@ -41,7 +41,7 @@ func (s *Set) clustersByLabel(sel *intent.Selector) []intent.Path {
 	}
 	first := slices.Sorted(maps.Keys(sel.MatchLabels))[0]
 	var out []intent.Path
-	for p := range s.lookup(byLabel, first+"="+sel.MatchLabels[first]) {
+	for p := range s.Lookup(ByLabel, first+"="+sel.MatchLabels[first]) {
 		if len(sel.MatchLabels) == 1 || sel.Matches(s.Get(p).Metadata.Labels) {
 			out = append(out, p)
 		}
@@ -52,14 +52,14 @@ func (s *Set) clustersByLabel(sel *intent.Selector) []intent.Path {
 // LabeledClusters returns the clusters of a provider that have a label without a value,
 // in path order.
 func (s *Set) LabeledClusters(provider, label string) []intent.Path {
-	return slices.DeleteFunc(slices.Collect(s.lookup(byLabel, label+"=")), func(p intent.Path) bool { return p.Segment(2) != provider })
+	return slices.DeleteFunc(slices.Collect(s.Lookup(ByLabel, label+"=")), func(p intent.Path) bool { return p.Segment(2) != provider })
 }
 
 // SelectingByLabel yields the groups and Istio resources that may choose a cluster with
 // any of the given sets of labels because of them.
 func (s *Set) SelectingByLabel(labels ...map[string]string) iter.Seq[*intent.Object] {
 	return func(yield func(*intent.Object) bool) {
-		for p := range s.lookup(bySelecting, "") {
+		for p := range s.Lookup(BySelecting, "") {
 			o := s.Get(p)
 			if slices.ContainsFunc(labels, func(l map[string]string) bool { return selectsLabels(o, l) }) && !yield(o) {
 				return
@@ -70,7 +70,7 @@ func (s *Set) SelectingByLabel(labels ...map[string]string) iter.Seq[*intent.Obj
 
 // IsChosenByName reports whether a group or an Istio resource names a cluster. Otherwise its provider and
 // its labels alone decide which of them choose it.
-func (s *Set) IsChosenByName(cluster intent.Path) bool { return s.has(byCluster, string(cluster)) }
+func (s *Set) IsChosenByName(cluster intent.Path) bool { return s.has(ByCluster, string(cluster)) }
 
 // MissingClusters returns the clusters that a group, an Istio resource or a routing rule names, but that don't exist.
 func (s *Set) MissingClusters(o *intent.Object) (missing []intent.Path) {
@@ -99,7 +99,7 @@ func (s *Set) SelectingCluster(cluster intent.Path) iter.Seq[*intent.Object] {
 		if c.IsQuarantined() {
 			return
 		}
-		for p := range s.lookup(byCluster, string(cluster)) {
+		for p := range s.Lookup(ByCluster, string(cluster)) {
 			if !yield(s.Get(p)) {
 				return
 			}

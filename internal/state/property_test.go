@@ -55,7 +55,7 @@ func TestApplyProperties(t *testing.T) {
 			case 0:
 				backup = one
 			case 1:
-				parts = partsOf(rt, backup.WithoutPendingRestore(), fmt.Sprint("restore-", i), 4)
+				parts = partsOf(rt, backup.ForBackup(), fmt.Sprint("restore-", i), 4)
 			case 2, 3, 4, 5:
 				if len(parts) > 0 {
 					c, parts = parts[0], parts[1:]
@@ -67,7 +67,7 @@ func TestApplyProperties(t *testing.T) {
 			backup = one
 		}
 		// The random restores seldom reach their last part, so each run ends with a whole one.
-		for _, c := range partsOf(rt, backup.WithoutPendingRestore(), "last-restore", 4) {
+		for _, c := range partsOf(rt, backup.ForBackup(), "last-restore", 4) {
 			if err := apply(c); err != nil {
 				rt.Fatalf("part %d of the restore: %v", c.Part.Number, err)
 			}

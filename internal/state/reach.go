@@ -29,15 +29,15 @@ func (s *Set) Reach(inbound *intent.Object) Reach {
 // split by cluster asks for the fleet.
 func (s *Set) scopeOf(inbound *intent.Object) intent.Scope {
 	spec := intent.ServiceSpec(s.InboundsOfService(inbound))
-	if spec.Scope == intent.ScopeDefault && (spec.HasLocality() || s.ruleSplittingByCluster(inbound) != "") {
+	if spec.Scope == intent.ScopeDefault && (spec.HasLocality() || s.RuleSplittingByCluster(inbound) != "") {
 		return intent.ScopeFleet
 	}
 	return spec.Scope
 }
 
-// ruleSplittingByCluster returns a routing rule of an inbound's service that names a cluster, or "".
-func (s *Set) ruleSplittingByCluster(inbound *intent.Object) intent.Path {
-	for rule := range s.rulesOfService(inbound) {
+// RuleSplittingByCluster returns a routing rule of an inbound's service that names a cluster, or "".
+func (s *Set) RuleSplittingByCluster(inbound *intent.Object) intent.Path {
+	for rule := range s.RulesOfService(inbound) {
 		if slices.ContainsFunc(rule.Spec.(*intent.RoutingRuleSpec).Split, func(s routing.Split) bool { return s.Cluster != "" }) {
 			return rule.Path
 		}
@@ -47,7 +47,7 @@ func (s *Set) ruleSplittingByCluster(inbound *intent.Object) intent.Path {
 
 // InboundsScopedByLabel yields the inbounds that state the scope label:KEY.
 func (s *Set) InboundsScopedByLabel(key string) iter.Seq[intent.Path] {
-	return s.lookup(byScopeLabel, key)
+	return s.Lookup(ByScopeLabel, key)
 }
 
 // Scope returns the scope that is in effect.
@@ -158,15 +158,4 @@ func (r Reach) clustersWithoutInstance(choice intent.ClusterChoice) []intent.Pat
 func contains(paths []intent.Path, p intent.Path) bool {
 	_, ok := slices.BinarySearch(paths, p)
 	return ok
-}
-
-// checkScope refuses a split by cluster for a service whose calls stay in their cluster.
-func (tx *txn) checkScope(in *intent.Object) error {
-	if tx.next.scopeOf(in) != intent.ScopeCluster {
-		return nil
-	}
-	if rule := tx.next.ruleSplittingByCluster(in); rule != "" {
-		return intent.Errorf(intent.Conflict, "the routing rule %s splits calls by cluster, and with scope cluster no call leaves its own: take the clusters out of the split, or widen the scope", rule)
-	}
-	return nil
 }

@@ -1,88 +1,215 @@
 package state
 
 import (
+	"iter"
+	"maps"
 	"slices"
+	"strings"
+	"sync"
+
+	"github.com/cespare/xxhash/v2"
 
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// A readSet has the parts of a Set on which a transaction has depended. The transaction has the same
-// effect on each Set in which these parts are the same. One goroutine fills it.
-type readSet struct {
-	keys     map[treeKey]bool // that were read or written
-	prefixes map[treeKey]bool // that were scanned
-	written  []treeKey
+// Keys is a sorted list of hashes. Each hash identifies something that a write reads or changes, such as
+// an object, a list of objects, or an index entry.
+type Keys []uint64
 
-	choices   map[selectionKey]bool
-	selecting []intent.ClusterChoice // those of the choices that select by label
+const (
+	// wildcardKey matches every key.
+	wildcardKey = 0
+
+	// maxKeys is the length beyond which the wildcard replaces a list of keys.
+	maxKeys = 100_000
+)
+
+// intersects reports whether two lists have a key in common.
+func (k Keys) intersects(other Keys) bool {
+	if len(k) > len(other) {
+		k, other = other, k
+	}
+	if len(k) == 0 {
+		return false
+	}
+	if k[0] == wildcardKey || other[0] == wildcardKey {
+		return true
+	}
+	return slices.ContainsFunc(k, func(key uint64) bool {
+		_, found := slices.BinarySearch(other, key)
+		return found
+	})
 }
 
-func newReadSet() *readSet {
-	return &readSet{keys: map[treeKey]bool{}, prefixes: map[treeKey]bool{}, choices: map[selectionKey]bool{}}
+// hashKey returns the key of a name in a key space. Members that run different releases must agree on
+// the keys, or they don't detect conflicts between their writes.
+func hashKey[Space, Name ~string](space Space, name Name) uint64 {
+	return 31*xxhash.Sum64String(string(space)) + xxhash.Sum64String(string(name))
 }
 
-// A treeReads adds the reads of one tree to a readSet. A nil one ignores them.
-type treeReads struct {
-	*readSet
-	tree int
-}
+// The key spaces. In addition, each kind of object has one for its lists, and each index has one.
+const (
+	objectSpace    = "/object"
+	addressSpace   = "/address"
+	tombstoneSpace = "/tombstone"
+	claimSpace     = "/claim"
+	leaseSpace     = "/lease"
+	receiptSpace   = "/receipt"
+	usageSpace     = "/usage"
+)
 
-func (r *treeReads) addKey(key string) {
-	if r != nil {
-		r.keys[treeKey{r.tree, key}] = true
+// listDepths are the numbers of path segments at which lists are tracked: the whole store, a project, a
+// group, an inbound and a client.
+var listDepths = []int{0, 3, 8, 12, 14}
+
+// listKeys yields the keys of the lists that contain the objects of a kind with a path prefix, the narrowest last.
+func listKeys(kind intent.Kind, prefix string) iter.Seq[uint64] {
+	return func(yield func(uint64) bool) {
+		depth := 0
+		for i := range len(prefix) {
+			if prefix[i] != '/' {
+				continue
+			}
+			if slices.Contains(listDepths, depth) && !yield(hashKey(kind, prefix[:i+1])) {
+				return
+			}
+			depth++
+		}
 	}
 }
 
-func (r *treeReads) addPrefix(prefix string) {
-	if r != nil {
-		r.prefixes[treeKey{r.tree, prefix}] = true
+// kindKey returns the key of the list of all objects of a kind.
+func kindKey(kind intent.Kind) uint64 { return hashKey(kind, "/") }
+
+// prefixKey returns the key for scans of an index by prefix. A value has the same key as the prefixes by which
+// [Set.lookupPrefix] finds it.
+func prefixKey(index Index, value string) uint64 {
+	end := strings.IndexAny(value, "/*")
+	if index == ByIstioResource {
+		end = strings.LastIndexByte(value, '/')
 	}
+	return ^hashKey(index, value[:end+1])
 }
 
-// addChoice adds the clusters of a choice. Selections have a cache, so their reads don't reach the trees.
-func (r *treeReads) addChoice(choice intent.ClusterChoice, key selectionKey) {
-	if r.choices[key] {
+// A keySet collects keys. It is safe for concurrent use. A nil keySet ignores all keys.
+type keySet struct {
+	mu   sync.Mutex
+	keys map[uint64]struct{} // nil after close
+}
+
+func newKeySet() *keySet { return &keySet{keys: map[uint64]struct{}{}} }
+
+func (s *keySet) add(key uint64) {
+	if s == nil {
 		return
 	}
-	r.choices[key] = true
-	for _, ref := range choice.Clusters {
-		if ref.ClusterLabel == "" {
-			r.addKey(string(ref.Path()))
-		}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if len(s.keys) >= maxKeys {
+		key = wildcardKey
 	}
-	if choice.SelectsByLabel() {
-		r.selecting = append(r.selecting, choice)
+	if s.keys != nil {
+		s.keys[key] = struct{}{}
 	}
 }
 
-// withReadSet returns a copy of s that adds its reads to a readSet, or to none for nil.
-func (s *Set) withReadSet(reads *readSet) *Set {
-	readsOf := func(tree int) *treeReads {
-		if reads == nil {
-			return nil
-		}
-		return &treeReads{reads, tree}
+func (s *keySet) contains(key uint64) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	_, found := s.keys[key]
+	return found
+}
+
+// close returns the keys. Later additions are ignored.
+func (s *keySet) close() Keys {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	keys := s.keys
+	s.keys = nil
+	if _, found := keys[wildcardKey]; found {
+		return Keys{wildcardKey}
+	}
+	sorted := slices.AppendSeq(make(Keys, 0, len(keys)), maps.Keys(keys))
+	slices.Sort(sorted)
+	return sorted
+}
+
+// track adds a key to a set. It avoids the cost of the hash if the set is nil.
+func track[Space, Name ~string](s *keySet, space Space, name Name) {
+	if s != nil {
+		s.add(hashKey(space, name))
+	}
+}
+
+// WithReadSet returns a copy of s that records which parts of the state its queries read. The Sets that are
+// derived from the copy add to the same read set.
+func (s *Set) WithReadSet() *Set {
+	out := s.withoutCaches() // a cached result would hide its reads
+	out.reads = newKeySet()
+	return out
+}
+
+// untracked returns a Set whose reads are not recorded.
+func (s *Set) untracked() *Set {
+	if s.reads == nil {
+		return s
 	}
 	out := *s
-	out.index.reads, out.vips.reads = readsOf(indexTree), readsOf(vipTree)
-	for k := range out.objects {
-		out.objects[k].reads = readsOf(k)
-	}
+	out.reads = nil
 	return &out
 }
 
-// dependsOn reports whether the transaction has depended on a key that has changed from one value to another.
-func (r *readSet) dependsOn(k treeKey, was, is any) bool {
-	for length := range len(k.key) + 1 {
-		if r.prefixes[treeKey{k.tree, k.key[:length]}] {
-			return true
-		}
+// MayDependOn reports whether the queries so far might have had other results with the change of an active
+// rollout. It is always true for a Set without a read set.
+func (s *Set) MayDependOn(rollout *intent.Object) bool {
+	keys := rollout.Spec.(*intent.RolloutSpec).Resolved.Keys
+	if s.reads == nil || s.reads.contains(wildcardKey) {
+		return true
 	}
-	return r.keys[k] || r.hasSelected(was) || r.hasSelected(is)
+	return slices.Contains(keys, wildcardKey) || slices.ContainsFunc(keys, s.reads.contains)
 }
 
-// hasSelected reports whether a value is the record of a cluster that one of the choices selects.
-func (r *readSet) hasSelected(value any) bool {
-	o, _ := value.(*intent.Object)
-	return o != nil && o.Kind() == intent.KindCluster && slices.ContainsFunc(r.selecting, func(c intent.ClusterChoice) bool { return c.Includes(o) })
+// maxRecentKeys limits the keys in [recentWrites]. It determines which outcomes are stale, so it is part of the
+// store's format.
+const maxRecentKeys = 500_000
+
+// recentWrites contains the write sets of the latest outcomes.
+type recentWrites struct {
+	sequence   uint64 // of the newest write set
+	bySequence tree[uint64, Keys]
+	keys       int
+}
+
+// append adds a write set, and drops the oldest write sets that no longer fit. The tree must be writable.
+func (w *recentWrites) append(keys Keys) {
+	w.sequence++
+	w.keys += len(keys)
+	open(w.bySequence).Set(w.sequence, keys)
+	for w.keys > maxRecentKeys {
+		_, oldest, _ := open(w.bySequence).PopMin()
+		w.keys -= len(oldest)
+	}
+}
+
+// Precondition requires that nothing which a decision has read was written since.
+type Precondition struct {
+	Sequence uint64 `json:"sequence,omitempty"` // the number of write sets that the decision has seen
+	Reads    Keys   `json:"reads,omitempty"`
+}
+
+// meets reports whether a precondition holds.
+func (s *Set) meets(p Precondition) bool {
+	if len(p.Reads) == 0 {
+		return true
+	}
+	checked := p.Sequence
+	open(s.recent.bySequence).Ascend(checked+1, func(sequence uint64, written Keys) bool {
+		isDropped := sequence != checked+1
+		if isDropped || written.intersects(p.Reads) {
+			return false
+		}
+		checked = sequence
+		return true
+	})
+	return checked == s.recent.sequence
 }

@@ -1,9 +1,14 @@
 package state
 
 import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"iter"
+	"slices"
 	"time"
 
 	"github.com/fxamacker/cbor/v2"
@@ -14,21 +19,22 @@ import (
 
 // Record is one piece of a Set in a Raft snapshot or a backup. The order is: the
 // header, the objects with parents before children, virtual addresses,
-// acknowledgments, leases, idempotency keys, then the history with
-// the oldest entry first and its gaps. If a restore is pending, its record follows,
-// and then the records of the backup that have arrived.
+// the status of clusters, leases, receipts, the history with the oldest entry first, and
+// finally the data for writes in progress.
 //
-// The json tags are part of the store's format. Package raftstore/archive writes the records
-// to files, and restore.go decides which of them a restore uses.
+// The json tags are part of the store's format. Package raftstore/archive writes the records to files.
 type Record struct {
 	Header         *Header                `json:"header,omitempty"`
 	Object         *StoredObject          `json:"object,omitempty"`
 	VIP            *StoredVIP             `json:"vip,omitempty"`
-	Acknowledgment *intent.Acknowledgment `json:"confirmation,omitempty"`
-	Command        *AppliedCommand        `json:"command,omitempty"`
+	Acknowledgment *intent.Acknowledgment `json:"acknowledgment,omitempty"`
+	Receipt        *Receipt               `json:"receipt,omitempty"`
+	Tombstone      *Tombstone             `json:"tombstone,omitempty"`
+	Claim          *intent.ClaimStatus    `json:"claim,omitempty"`
 	HistoryEntry   *StoredHistoryEntry    `json:"edit,omitempty"`
 	HistoryGap     *HistoryGap            `json:"historyGap,omitempty"`
-	PendingRestore *PendingRestore        `json:"incoming,omitempty"`
+	Chunk          *Chunk                 `json:"chunk,omitempty"`
+	Writes         Keys                   `json:"writes,omitempty"` // of a recent outcome
 	Lease          *intent.Lease          `json:"lease,omitempty"`
 }
 
@@ -38,7 +44,7 @@ type Header struct {
 	Revision intent.Revision `json:"revision"`
 	At       time.Time       `json:"at"`
 	Settings intent.Settings `json:"settings"`
-	NextVIP  uint32          `json:"nextVip"`
+	Sequence uint64          `json:"sequence,omitempty"` // of the write set before the first one in the records
 	StoreID  string          `json:"storeId,omitempty"`
 
 	HistoryHorizon intent.Revision `json:"historyHorizon,omitempty"`
@@ -50,7 +56,7 @@ type Header struct {
 // StoredObject is an object with its path.
 type StoredObject struct {
 	Path intent.Path    `json:"path"`
-	Body *intent.Object `json:"body"`
+	Body *intent.Object `json:"body,omitempty"`
 }
 
 // UnmarshalCBOR decodes the body according to the path.
@@ -61,7 +67,7 @@ func (o *StoredObject) UnmarshalCBOR(data []byte) error {
 		Body cbor.RawMessage `json:"body"`
 	}{plain: (*plain)(o)}
 	err := intent.CBORDecoding.Unmarshal(data, &aux)
-	if err == nil {
+	if err == nil && len(aux.Body) > 0 {
 		o.Body, err = intent.DecodeObjectWith(o.Path, aux.Body, intent.CBORDecoding.Unmarshal)
 	}
 	return err
@@ -71,16 +77,6 @@ func (o *StoredObject) UnmarshalCBOR(data []byte) error {
 type StoredVIP struct {
 	Host string `json:"host"`
 	intent.VIP
-}
-
-// AppliedCommand is the store's record of a command with an idempotency
-// key.
-type AppliedCommand struct {
-	ID       string          `json:"id"`
-	Tenant   intent.Path     `json:"tenant,omitempty"`
-	Digest   string          `json:"digest"`
-	Revision intent.Revision `json:"revision"`
-	Effects  string          `json:"effects,omitempty"` // the first letter of the effect of each operation
 }
 
 // StoredHistoryEntry is an entry with the fields that the REST API does not show.
@@ -97,11 +93,12 @@ type StoredHistoryEntry struct {
 //go:noinline
 func (s *Set) Records() iter.Seq[Record] {
 	return func(yield func(Record) bool) {
-		header := &Header{Format: s.format, Revision: s.revision, At: s.at, Settings: s.settings, NextVIP: s.nextVIP, StoreID: s.storeID}
+		header := &Header{Format: s.format, Revision: s.revision, At: s.at, Settings: s.settings, StoreID: s.storeID}
 		header.RetiredAuthorities = s.retiredAuthorities
 		if s.timeline.ID != "" {
 			header.Timeline = &s.timeline
 		}
+		header.Sequence = s.recent.sequence - uint64(open(s.recent.bySequence).Len())
 		header.HistoryHorizon = s.history.horizon
 		if !yield(Record{Header: header}) {
 			return
@@ -113,30 +110,44 @@ func (s *Set) Records() iter.Seq[Record] {
 				}
 			}
 		}
-		for host, vip := range open(s.vips).Scan {
-			if !yield(Record{VIP: &StoredVIP{host, vip}}) {
-				return
-			}
-		}
-		for _, a := range open(s.acknowledged).Scan {
-			if !yield(Record{Acknowledgment: &a}) {
-				return
-			}
-		}
-		for l := range s.Leases() {
-			if !yield(Record{Lease: &l}) {
-				return
-			}
-		}
-		for c := range s.scanApplied {
-			if !yield(Record{Command: &c}) {
-				return
-			}
-		}
-		if s.yieldHistory(yield) && s.pendingRestore != nil && yield(Record{PendingRestore: s.pendingRestore}) {
-			s.pendingRestore.set.Records()(yield)
+		_ = yieldTree(s.vips, yield, func(host string, vip intent.VIP) Record { return Record{VIP: &StoredVIP{host, vip}} }) &&
+			yieldTree(s.acknowledged, yield, func(_ string, a intent.Acknowledgment) Record { return Record{Acknowledgment: &a} }) &&
+			yieldTree(s.claims, yield, func(_ intent.Path, c *intent.ClaimStatus) Record { return Record{Claim: c} }) &&
+			yieldTree(s.tombstones, yield, func(p intent.Path, at time.Time) Record { return Record{Tombstone: &Tombstone{p, at}} }) &&
+			yieldTree(s.leases, yield, func(_ string, l intent.Lease) Record { return Record{Lease: &l} }) &&
+			yieldTree(s.bySeq, yield, s.receiptRecord) &&
+			s.yieldHistory(yield) &&
+			yieldTree(s.recent.bySequence, yield, func(_ uint64, keys Keys) Record { return Record{Writes: keys} }) &&
+			!slices.ContainsFunc(s.chunks, func(c Chunk) bool { return !yield(Record{Chunk: &c}) })
+	}
+}
+
+// yieldTree yields a record for each entry of a tree, and reports whether yield wants more.
+func yieldTree[K cmp.Ordered, V any](t tree[K, V], yield func(Record) bool, record func(K, V) Record) bool {
+	for key, value := range open(t).Scan {
+		if !yield(record(key, value)) {
+			return false
 		}
 	}
+	return true
+}
+
+func (s *Set) receiptRecord(_, id string) Record {
+	r, _ := get(s.byID, id)
+	return Record{Receipt: &r.Receipt}
+}
+
+// Digest returns a SHA-256 hash of all records, in hexadecimal. Members that have applied the same log entries have
+// the same digest. It takes about as long as writing a snapshot.
+func (s *Set) Digest(ctx context.Context) (string, error) {
+	hash := sha256.New()
+	encoder := intent.CBOREncoding.NewEncoder(hash)
+	for r := range s.Records() {
+		if err := cmp.Or(ctx.Err(), encoder.Encode(r)); err != nil {
+			return "", fmt.Errorf("digest the state: %w", err)
+		}
+	}
+	return hex.EncodeToString(hash.Sum(nil)), nil
 }
 
 // yieldHistory yields the history with its gaps, and reports whether yield wants more.
@@ -150,26 +161,24 @@ func (s *Set) yieldHistory(yield func(Record) bool) bool {
 			return false
 		}
 	}
-	for cluster, r := range open(s.gaps).Scan {
-		if !yield(Record{HistoryGap: &HistoryGap{cluster, r}}) {
-			return false
-		}
-	}
-	return true
+	return yieldTree(s.gaps, yield, func(cluster intent.Path, r intent.Revision) Record {
+		return Record{HistoryGap: &HistoryGap{cluster, r}}
+	})
 }
 
-// WithoutPendingRestore returns s without the parts of an unfinished restore.
-// A backup contains this Set.
-func (s *Set) WithoutPendingRestore() *Set {
+// ForBackup returns s without the data that only writes in progress need.
+//
+//go:noinline
+func (s *Set) ForBackup() *Set {
 	next := *s
-	next.pendingRestore = nil
+	next.chunks, next.recent = nil, recentWrites{sequence: s.recent.sequence, bySequence: newTree[uint64, Keys](treeDegree)}
 	return &next
 }
 
 // FromRecords builds a Set from the records of [Set.Records].
 func FromRecords(records iter.Seq2[Record, error]) (*Set, error) {
 	s := NewSet()
-	into, headed := s, false
+	headed := false
 	for r, err := range records {
 		if err != nil {
 			return nil, err
@@ -179,14 +188,8 @@ func FromRecords(records iter.Seq2[Record, error]) (*Set, error) {
 			headed = true
 		case !headed:
 			return nil, fmt.Errorf("read stored set: its header is missing")
-		case r.PendingRestore != nil:
-			in := *r.PendingRestore
-			in.set = NewSet()
-			in.set.copying = s.copying
-			s.pendingRestore, into = &in, in.set
-			continue
 		}
-		if err := into.add(r); err != nil {
+		if err := s.add(r); err != nil {
 			return nil, fmt.Errorf("read stored set: %w", err)
 		}
 	}
@@ -202,12 +205,12 @@ func (s *Set) add(r Record) error {
 	case r.Header != nil:
 		s.format, s.history.horizon = r.Header.Format, r.Header.HistoryHorizon
 		s.revision, s.at = r.Header.Revision, r.Header.At
-		s.settings, s.nextVIP, s.storeID = r.Header.Settings, r.Header.NextVIP, r.Header.StoreID
+		s.settings, s.recent.sequence, s.storeID = r.Header.Settings, r.Header.Sequence, r.Header.StoreID
 		s.retiredAuthorities = r.Header.RetiredAuthorities
 		if r.Header.Timeline != nil {
 			s.timeline = *r.Header.Timeline
 		}
-	case r.Object != nil:
+	case r.Object != nil && r.Object.Body != nil:
 		s.load(r.Object.Body)
 	case r.VIP != nil:
 		open(s.vips).Load(r.VIP.Host, r.VIP.VIP)
@@ -216,8 +219,16 @@ func (s *Set) add(r Record) error {
 		}
 	case r.Acknowledgment != nil:
 		open(s.acknowledged).Set(acknowledgmentKey(r.Acknowledgment.Cluster, r.Acknowledgment.Type), *r.Acknowledgment)
-	case r.Command != nil:
-		s.addApplied(*r.Command)
+	case r.Tombstone != nil:
+		open(s.tombstones).Set(r.Tombstone.Cluster, r.Tombstone.RevokedBefore)
+	case r.Claim != nil:
+		open(s.claims).Set(r.Claim.Cluster, r.Claim)
+	case r.Writes != nil:
+		s.recent.append(r.Writes)
+	case r.Chunk != nil:
+		s.chunks = append(s.chunks, *r.Chunk)
+	case r.Receipt != nil:
+		s.addReceipt(*r.Receipt)
 	case r.Lease != nil:
 		open(s.leases).Set(r.Lease.Name, *r.Lease)
 	case r.HistoryEntry != nil:

@@ -12,11 +12,11 @@ import (
 )
 
 // A retention keeps routes at east-west gateways for callers whose clusters lack a write, see
-// [intent.RetentionSpec]. The command that removes the routes makes it (removedroutes.go), and package
+// [intent.RetentionSpec]. The command that removes the routes makes it, and package
 // clusters/retention deletes it.
 
-// podsOf returns the pods of an inbound.
-func (s *Set) podsOf(inbound *intent.Object) intent.AppPods {
+// PodsOf returns the pods of an inbound.
+func (s *Set) PodsOf(inbound *intent.Object) intent.AppPods {
 	spec := inbound.Spec.(*intent.InboundSpec)
 	return intent.AppPods{Group: inbound.Path.Group(), App: spec.App, Namespace: s.Namespace(inbound.Path), AppLabel: spec.AppLabel}
 }
@@ -33,29 +33,29 @@ func (s *Set) InboundsOfPods(pods intent.AppPods) (out []*intent.Object) {
 
 // Retentions returns the retentions for the pods of an inbound, in path order.
 func (s *Set) Retentions(inbound *intent.Object) []*intent.Object {
-	if s.index.reads == nil && s.Len(intent.KindRetention) == 0 { // a staging would depend on all retentions
+	if s.Len(intent.KindRetention) == 0 {
 		return nil
 	}
-	return slices.Collect(s.objectsAt(s.lookup(byRetainedPods, s.podsOf(inbound).Key())))
+	return slices.Collect(s.objectsAt(s.Lookup(ByRetainedPods, s.PodsOf(inbound).Key())))
 }
 
 // RetentionsWithServer yields the retentions that have a cluster among their servers. For the cluster "" it
 // yields all that have servers.
 func (s *Set) RetentionsWithServer(cluster intent.Path) iter.Seq[intent.Path] {
-	return s.lookup(byRetainedServer, string(cluster))
+	return s.Lookup(ByRetainedServer, string(cluster))
 }
 
-func addRetentionKeys(r *intent.RetentionSpec, add func(indexClass, string)) {
-	add(byRetainedPods, r.Pods.Key())
+func addRetentionKeys(r *intent.RetentionSpec, add func(Index, string)) {
+	add(ByRetainedPods, r.Pods.Key())
 	if len(r.Servers) > 0 {
-		add(byRetainedServer, "")
+		add(ByRetainedServer, "")
 	}
 	for _, cluster := range r.Servers {
-		add(byRetainedServer, string(cluster))
+		add(ByRetainedServer, string(cluster))
 	}
 	for _, service := range r.Services {
 		if service.Host != "" {
-			add(byRetainedHost, service.Host)
+			add(ByRetainedHost, service.Host)
 		}
 	}
 }
@@ -72,20 +72,20 @@ func (s *Set) FormerServers(r *intent.RetentionSpec) []intent.Path {
 }
 
 // hostClaims are the classes of the index by which an intent gives a host a meaning.
-var hostClaims = []indexClass{byHost, byOutboundHost, byEntryHost, byRuleHost}
+var hostClaims = []Index{ByHost, ByOutboundHost, ByEntryHost, ByRuleHost}
 
 // CanRetainHost reports whether a former global name of an inbound's service has no other meaning. The
 // Kubernetes name of a service always has one.
 func (s *Set) CanRetainHost(inbound *intent.Object, host string) bool {
-	if strings.Contains(host+".", ".svc.") || slices.ContainsFunc(hostClaims, func(c indexClass) bool { return s.has(c, host) }) {
+	if strings.Contains(host+".", ".svc.") || slices.ContainsFunc(hostClaims, func(c Index) bool { return s.has(c, host) }) {
 		return false
 	}
-	for o := range s.objectsAt(s.lookup(byRetainedHost, host)) {
+	for o := range s.objectsAt(s.Lookup(ByRetainedHost, host)) {
 		r := o.Spec.(*intent.RetentionSpec)
 		isOther := func(other intent.RetainedService) bool {
 			return other.Host == host && other.Name != inbound.Spec.(*intent.InboundSpec).ServiceName
 		}
-		if r.Pods != s.podsOf(inbound) || slices.ContainsFunc(r.Services, isOther) {
+		if r.Pods != s.PodsOf(inbound) || slices.ContainsFunc(r.Services, isOther) {
 			return false
 		}
 	}
@@ -95,8 +95,8 @@ func (s *Set) CanRetainHost(inbound *intent.Object, host string) bool {
 // RetentionsWithHostOf returns the retentions for which an object may decide [Set.CanRetainHost].
 func (s *Set) RetentionsWithHostOf(o *intent.Object) (out []intent.Path) {
 	for _, key := range s.keysOf(o) {
-		if parts := strings.Split(key, "\x00"); indexClass(parts[0]) == byRetainedHost || slices.Contains(hostClaims, indexClass(parts[0])) {
-			out = slices.AppendSeq(out, s.lookup(byRetainedHost, parts[1]))
+		if parts := strings.Split(key, "\x00"); Index(parts[0]) == ByRetainedHost || slices.Contains(hostClaims, Index(parts[0])) {
+			out = slices.AppendSeq(out, s.Lookup(ByRetainedHost, parts[1]))
 		}
 	}
 	return out
@@ -154,7 +154,7 @@ func (r Reach) callersOfServers(callers intent.ClusterChoice, retention *intent.
 	}
 	var lists [][]intent.Path
 	if r.scope == intent.ScopeDefault {
-		lists = append(lists, commonClusters(retention.Callers, r.set.SelectClusters(callers)))
+		lists = append(lists, CommonClusters(retention.Callers, r.set.SelectClusters(callers)))
 	}
 	for _, value := range slices.Sorted(maps.Keys(byValue)) {
 		servers := byValue[value]
@@ -181,38 +181,29 @@ func (r Reach) retainedCallers(client *intent.Object, server intent.Path) (out [
 	}
 	for _, o := range r.set.Retentions(r.inbound) {
 		if spec := o.Spec.(*intent.RetentionSpec); contains(spec.Servers, server) {
-			out = UniteClusters(out, commonClusters(spec.Callers, r.set.ClientClusters(client)))
+			out = UniteClusters(out, CommonClusters(spec.Callers, r.set.ClientClusters(client)))
 		}
 	}
 	return out
-}
-
-// commonClusters returns the clusters of a short list that a long one has, too. All lists are in path order.
-func commonClusters(short, long []intent.Path) []intent.Path {
-	return slices.DeleteFunc(slices.Clone(short), func(cluster intent.Path) bool { return !contains(long, cluster) })
 }
 
 // RetentionWait returns the revision that the callers of a retention must confirm, and the time at which it
 // ends without them. While its rollout is active it does not end, and the time is zero.
 func (s *Set) RetentionWait(o *intent.Object) (since intent.Revision, until time.Time) {
 	rollout := s.Get(o.Spec.(*intent.RetentionSpec).Rollout)
-	if isActiveRollout(rollout) {
+	if IsActiveRollout(rollout) {
 		return o.Revision(), time.Time{}
 	}
 	last := slices.MaxFunc([]*intent.Object{o, cmp.Or(rollout, o)}, func(a, b *intent.Object) int { return cmp.Compare(a.Revision(), b.Revision()) })
 	return last.Revision(), last.Metadata.UpdatedAt.Add(intent.RetentionLimit)
 }
 
-func isActiveRollout(o *intent.Object) bool {
-	return o != nil && !o.Spec.(*intent.RolloutSpec).Progress.Phase.IsFinal()
-}
-
-// keepRetentions adds the store's own retentions to those of a backup: their callers still lack the writes.
-func (tx *txn) keepRetentions() {
-	for o := range tx.base.List(intent.KindRetention, "") {
-		if tx.next.Get(o.Path) == nil {
-			tx.seen[o.Path] = true // the restore has noted the change
-			tx.replace(o.Path, nil, o)
+// Successor returns an inbound that describes the service which one of an older Set did, or nil.
+func (s *Set) Successor(old *Set, inbound *intent.Object) *intent.Object {
+	for o := range s.objectsAt(s.Lookup(ByService, old.Namespace(inbound.Path)+"/"+inbound.Spec.(*intent.InboundSpec).ServiceName)) {
+		if intent.IsSameService(inbound, o) {
+			return o
 		}
 	}
+	return s.Get(inbound.Path)
 }

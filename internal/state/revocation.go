@@ -1,6 +1,7 @@
 package state
 
 import (
+	"slices"
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -10,7 +11,8 @@ import (
 // issued earlier don't count, whichever CA has issued them. It outlasts the cluster's deletion, so that neither
 // a restore nor a new cluster of the same name makes them valid again.
 func (s *Set) RevokedBefore(cluster intent.Path) time.Time {
-	return later(s.Agent(cluster).CertificatesValidFrom, s.Acknowledgment(cluster, deletionType).At)
+	tombstone, _ := s.Tombstone(cluster)
+	return later(s.Agent(cluster).CertificatesValidFrom, tombstone.RevokedBefore)
 }
 
 // NextRevocation returns the CertificatesValidFrom that revokes all certificates which a cluster has got until now.
@@ -19,39 +21,49 @@ func (s *Set) NextRevocation(cluster intent.Path, now time.Time) time.Time {
 	return later(now.Truncate(time.Second), s.AgentCertificatesValidFrom(cluster).Add(time.Second))
 }
 
-// rememberRevocation stores a time for [Set.RevokedBefore] in the tombstone of a cluster.
-func (tx *txn) rememberRevocation(cluster intent.Path, before time.Time) {
-	before = later(before, tx.next.Acknowledgment(cluster, deletionType).At)
-	tx.acknowledged().Set(acknowledgmentKey(cluster, deletionType), intent.Acknowledgment{Cluster: cluster, Type: deletionType, At: before})
+// A Tombstone records that a cluster was deleted. It stays when the name is registered again.
+type Tombstone struct {
+	Cluster       intent.Path `json:"cluster"`
+	RevokedBefore time.Time   `json:"revokedBefore,omitzero"` // see [Set.RevokedBefore]
 }
 
-// revokePredecessor revokes the certificates of a deleted cluster whose name is registered again. The time of the
-// registration does that, unless the cluster was just revoked: its later certificates may then begin in the future.
-// Neither does it if the record is from an export, which has the time of the first registration.
-func (tx *txn) revokePredecessor(record *intent.Object) {
-	tombstone, now := tx.next.Acknowledgment(record.Path, deletionType), tx.next.at.Truncate(time.Second)
-	switch last := tombstone.At; {
-	case !last.IsZero() && !last.Before(now):
-		tx.rememberRevocation(record.Path, last.Add(time.Second))
-	case tombstone.Type != "" && record.Metadata.CreatedAt.Before(now):
-		tx.rememberRevocation(record.Path, now)
-	}
+// Tombstone returns the tombstone of a cluster, and whether there is one.
+//
+//go:noinline
+func (s *Set) Tombstone(cluster intent.Path) (Tombstone, bool) {
+	track(s.reads, tombstoneSpace, cluster)
+	before, ok := get(s.tombstones, cluster)
+	return Tombstone{cluster, before}, ok
 }
 
-// keepRevocations remembers the revocations of the clusters that a restore deletes, and of those that the backup
-// knows as deleted.
-func (tx *txn) keepRevocations(backup *Set) {
-	for o := range tx.base.List(intent.KindAgent, "") {
-		cluster := o.Path.Parent()
-		if before := tx.base.RevokedBefore(cluster); !before.IsZero() && tx.next.Get(cluster) == nil {
-			tx.rememberRevocation(cluster, before)
-		}
+// IsDeletedCluster reports whether a cluster was deleted, and has not been created again.
+func (s *Set) IsDeletedCluster(cluster intent.Path) bool {
+	_, hasTombstone := s.Tombstone(cluster)
+	return hasTombstone && s.Get(cluster) == nil
+}
+
+// PutTombstone stores a tombstone. Its time never goes back.
+func (tx *Txn) PutTombstone(t Tombstone) {
+	known, _ := tx.next.Tombstone(t.Cluster)
+	writable(tx, &tx.next.tombstones).Set(t.Cluster, later(t.RevokedBefore, known.RevokedBefore))
+	track(tx.writes, tombstoneSpace, t.Cluster)
+	tx.outcome.Tombstones = append(tx.outcome.Tombstones, t)
+}
+
+// RetiredAuthorities returns the SHA-256 hashes of the certificates that were removed from the agent authority.
+func (s *Set) RetiredAuthorities() []string {
+	track(s.reads, objectSpace, intent.AgentAuthorityPath)
+	return s.retiredAuthorities
+}
+
+// SetRetiredAuthorities replaces the [Set.RetiredAuthorities].
+func (tx *Txn) SetRetiredAuthorities(hashes []string) {
+	if slices.Equal(hashes, tx.next.retiredAuthorities) {
+		return
 	}
-	for _, a := range open(backup.acknowledged).Scan {
-		if a.Type == deletionType {
-			tx.rememberRevocation(a.Cluster, a.At)
-		}
-	}
+	hashes = append([]string{}, hashes...) // nil would be encoded as no change
+	tx.next.retiredAuthorities, tx.outcome.RetiredAuthorities = hashes, &hashes
+	track(tx.writes, objectSpace, intent.AgentAuthorityPath)
 }
 
 func later(a, b time.Time) time.Time {

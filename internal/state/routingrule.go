@@ -1,15 +1,11 @@
 package state
 
 import (
-	"encoding/json"
 	"iter"
-	"reflect"
 	"slices"
-	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
-	"github.com/meshwright/meshwright/api/intent/routing"
 )
 
 // RoutingRules yields the routing rules of an inbound, in path order.
@@ -20,155 +16,12 @@ func (s *Set) RoutingRules(inbound intent.Path) iter.Seq[*intent.Object] {
 // MirroredBy yields the routing rules that mirror calls to an inbound, in path
 // order.
 func (s *Set) MirroredBy(inbound intent.Path) iter.Seq[intent.Path] {
-	return s.lookup(byMirror, string(inbound))
-}
-
-// checkRule checks a routing rule against the objects that it refers to, the
-// protocols of its service, and the other rules of the service.
-func (tx *txn) checkRule(o *intent.Object) error {
-	if err := tx.checkRuleProtocol(o); err != nil {
-		return err
-	}
-	spec := o.Spec.(*intent.RoutingRuleSpec)
-	var v field.Violations
-	at := v.In("spec")
-	for i, m := range spec.Match {
-		for j, name := range m.Clients {
-			if tx.next.Get(intent.Path(string(o.Path.Inbound())+"/clients/"+name)) == nil {
-				at.In("match").At(i).In("clients").At(j).Add("client %s does not exist below %s: create it first", name, o.Path.Inbound())
-			}
-		}
-	}
-	for i, s := range spec.Split {
-		if s.Cluster != "" && tx.isUnknownCluster(intent.ParseClusterName(s.Cluster), byRoutedCluster, o.Path) {
-			at.In("split").At(i).In("cluster").Add("cluster %s does not exist: register it first", s.Cluster)
-		}
-	}
-	if other := spec.MirrorTarget(o.Path); other != "" {
-		tx.checkMirror(at.In("mirror").In("inbound"), other)
-	}
-	if err := conflictError(&v, "it refers to an object that does not exist or that it can't use"); err != nil {
-		return err
-	}
-	return tx.checkOverlap(o)
-}
-
-// checkMirror requires that calls can be mirrored to an inbound.
-func (tx *txn) checkMirror(v *field.Violations, other intent.Path) {
-	switch in := tx.next.Get(other); {
-	case in == nil:
-		v.Add("the inbound intent %s does not exist: create it first", other)
-	case !in.Spec.(*intent.InboundSpec).IsHTTP():
-		v.Add("%s has no HTTP port, and only HTTP calls are mirrored", other)
-	case !in.Spec.(*intent.InboundSpec).IsInMesh():
-		v.Add("%s has no mesh (serviceMesh none), so no proxy leads calls to it", other)
-	}
-}
-
-// checkRuleProtocol refuses fields that have no effect for the service. If
-// proxies can't read the protocol, they can only split the connections.
-func (tx *txn) checkRuleProtocol(o *intent.Object) error {
-	in := tx.next.Get(o.Path.Inbound())
-	inbound := in.Spec.(*intent.InboundSpec)
-	var v field.Violations
-	at := v.In("spec")
-	if other := tx.next.Get(o.Spec.(*intent.RoutingRuleSpec).MirrorTarget(o.Path)); other != nil && intent.IsSameService(in, other) {
-		at.In("mirror").In("inbound").Add("%s is the service itself: name a version of it with mirror.version", other.Path.Name())
-	}
-	if inbound.ServiceMesh == "none" {
-		at.Add("the service has no mesh (serviceMesh none), and it takes a proxy to route its calls")
-	} else if !inbound.IsHTTP() {
-		spec := reflect.ValueOf(o.Spec).Elem()
-		for i := range spec.NumField() {
-			field, _, _ := strings.Cut(spec.Type().Field(i).Tag.Get("json"), ",")
-			if field != "priority" && field != "split" && !spec.Field(i).IsZero() {
-				at.In(field).Add("has no effect on a service without an HTTP port, such as this one: it takes split only")
-			}
-		}
-	}
-	return intent.ErrorOf(intent.Invalid, &v, "the routing rule does not suit its service")
-}
-
-// checkOverlap refuses two rules of one service that match the same calls with
-// the same priority, because their order would be undefined.
-func (tx *txn) checkOverlap(o *intent.Object) error {
-	spec, keys := o.Spec.(*intent.RoutingRuleSpec), tx.matchKeys(o)
-	for other := range tx.next.rulesOfService(tx.next.Get(o.Path.Inbound())) {
-		theirs := other.Spec.(*intent.RoutingRuleSpec)
-		if other.Path == o.Path || theirs.Priority != spec.Priority || !slices.Equal(keys, tx.matchKeys(other)) {
-			continue
-		}
-		var v field.Violations
-		at := v.In("spec").In("match")
-		if len(spec.Match) == 0 {
-			at = v.In("spec").In("priority")
-		}
-		at.Add("%s matches the same calls with the same priority, %d: give them different priorities, or make one rule of both", other.Path, spec.Priority)
-		return conflictError(&v, "it conflicts with another routing rule")
-	}
-	return nil
-}
-
-// matchKeys returns a rule's matches in a form in which equivalent ones are
-// equal, whatever their order.
-func (tx *txn) matchKeys(rule *intent.Object) []string {
-	if keys, isKnown := tx.knownMatchKeys[rule]; isKnown {
-		return keys
-	}
-	match := rule.Spec.(*intent.RoutingRuleSpec).Match
-	keys := make([]string, len(match))
-	for i, m := range match {
-		m.Methods = slices.Compact(slices.Sorted(slices.Values(m.Methods)))
-		m.Clients = slices.Compact(slices.Sorted(slices.Values(m.Clients)))
-		for j, name := range m.Clients { // another inbound of the service may have a client of that name
-			m.Clients[j] = string(rule.Path.Inbound()) + "/" + name
-		}
-		headers := map[string]routing.StringMatch{}
-		for name, value := range m.Headers {
-			headers[strings.ToLower(name)] = value
-		}
-		m.Headers = headers
-		text, _ := json.Marshal(m) // cannot fail: the value has only strings and maps of strings
-		keys[i] = string(text)
-	}
-	slices.Sort(keys)
-	if tx.knownMatchKeys == nil {
-		tx.knownMatchKeys = map[*intent.Object][]string{}
-	}
-	tx.knownMatchKeys[rule] = slices.Compact(keys)
-	return tx.knownMatchKeys[rule]
-}
-
-// checkRoutingRules checks the routing rules of an inbound after a change of
-// the inbound itself, or of anything else that its routes depend on.
-func (tx *txn) checkRoutingRules(in *intent.Object) error {
-	was := tx.base.Get(in.Path)
-	hasMoved := was != nil && !intent.IsSameService(was, in) // so its rules are new to its service
-	for rule := range tx.next.RoutingRules(in.Path) {
-		if err := tx.checkRuleProtocol(rule); err != nil {
-			return intent.Errorf(intent.Invalid, "the routing rule %s would not be legal any more: %s", rule.Path, err.Error())
-		}
-		if !hasMoved {
-			continue
-		}
-		if err := tx.checkOverlap(rule); err != nil {
-			return intent.Errorf(intent.Conflict, "the routing rule %s can't move with it: %s", rule.Path, err.Error())
-		}
-	}
-	for rule := range tx.next.MirroredBy(in.Path) {
-		if !in.Spec.(*intent.InboundSpec).IsHTTP() {
-			return intent.Errorf(intent.Conflict, "the routing rule %s mirrors calls to it, so it needs an HTTP port", rule)
-		}
-		if !in.Spec.(*intent.InboundSpec).IsInMesh() {
-			return intent.Errorf(intent.Conflict, "the routing rule %s mirrors calls to it, so it needs serviceMesh istio", rule)
-		}
-	}
-	return nil
+	return s.Lookup(ByMirror, string(inbound))
 }
 
 // isRouted reports whether the service of an inbound has routing rules.
 func (s *Set) isRouted(in *intent.Object) bool {
-	for range s.rulesOfService(in) {
+	for range s.RulesOfService(in) {
 		return true
 	}
 	return false
@@ -229,8 +82,8 @@ func (s *Set) callers(in *intent.Object) (namespaces map[string]bool, clusters [
 	return namespaces, UniteClusters(lists...)
 }
 
-// rulesOfService yields the routing rules of all inbounds of a service.
-func (s *Set) rulesOfService(inbound *intent.Object) iter.Seq[*intent.Object] {
+// RulesOfService yields the routing rules of all inbounds of a service.
+func (s *Set) RulesOfService(inbound *intent.Object) iter.Seq[*intent.Object] {
 	return func(yield func(*intent.Object) bool) {
 		for _, in := range s.InboundsOfService(inbound) {
 			for rule := range s.RoutingRules(in.Path) {
@@ -240,24 +93,4 @@ func (s *Set) rulesOfService(inbound *intent.Object) iter.Seq[*intent.Object] {
 			}
 		}
 	}
-}
-
-// checkRouteReferences refuses to delete an object that a routing rule refers
-// to.
-func (tx *txn) checkRouteReferences(gone intent.Path) error {
-	switch gone.Kind() {
-	case intent.KindInbound:
-		for rule := range tx.next.MirroredBy(gone) {
-			return intent.Errorf(intent.Conflict, "the routing rule %s mirrors calls to this inbound intent: take it out there first", rule)
-		}
-	case intent.KindClient:
-		for rule := range tx.next.RoutingRules(gone.Inbound()) {
-			for _, m := range rule.Spec.(*intent.RoutingRuleSpec).Match {
-				if slices.Contains(m.Clients, gone.Name()) {
-					return intent.Errorf(intent.Conflict, "the routing rule %s matches calls of this client: take it out there first", rule.Path)
-				}
-			}
-		}
-	}
-	return nil
 }

@@ -98,7 +98,7 @@ func (s *Set) SelectClusters(choice intent.ClusterChoice) []intent.Path {
 // key until a cluster changes. The result must depend on the key and the clusters' records alone, and
 // all callers share it. Like the key of a context's value, the key should have a type of its own.
 func SummarizeClusters[T any](s *Set, choice intent.ClusterChoice, key any, summarize func(clusters []*intent.Object) T) T {
-	s.tree(intent.KindCluster).reads.addPrefix("") // a summary may be of more clusters than the choice has
+	s.reads.add(kindKey(intent.KindCluster)) // a summary may be of more clusters than the choice has
 	selected := s.selectionOf(choice)
 	summary, ok := selected.summaries.Load(key)
 	if !ok {
@@ -139,7 +139,7 @@ func (c *selections) recordsOf(clusters []intent.Path) []*intent.Object {
 func (s *Set) findRecords(clusters []intent.Path) []*intent.Object {
 	const stepsPerLookup = 16
 	records := make([]*intent.Object, len(clusters))
-	if len(clusters)*stepsPerLookup <= s.Len(intent.KindCluster) {
+	if len(clusters) < longList || len(clusters)*stepsPerLookup <= s.Len(intent.KindCluster) {
 		for i, p := range clusters {
 			records[i] = s.Get(p)
 		}
@@ -158,7 +158,6 @@ func (s *Set) findRecords(clusters []intent.Path) []*intent.Object {
 
 // Includes is like [intent.ClusterChoice.Includes] for a cluster of the Set. It does not scan a long list.
 func (s *Set) Includes(choice intent.ClusterChoice, cluster *intent.Object) bool {
-	const longList = 16
 	if len(choice.Clusters) < longList {
 		return choice.Includes(cluster)
 	}
@@ -167,10 +166,7 @@ func (s *Set) Includes(choice intent.ClusterChoice, cluster *intent.Object) bool
 
 func (s *Set) selectionOf(choice intent.ClusterChoice) *selection {
 	key, cache := newSelectionKey(choice), s.selections
-	reads := s.tree(intent.KindCluster).reads
-	if reads != nil {
-		reads.addChoice(choice, key)
-	}
+	s.trackSelection(choice)
 	cache.mu.Lock()
 	defer cache.mu.Unlock()
 	selected := cache.byKey[key]
@@ -178,13 +174,26 @@ func (s *Set) selectionOf(choice intent.ClusterChoice) *selection {
 		if cache.byKey == nil || len(cache.byKey) >= maxSelections {
 			cache.byKey = map[selectionKey]*selection{}
 		}
-		if reads != nil {
-			s = s.withReadSet(nil)
-		}
-		selected = &selection{members: s.findMembers(choice, key)}
+		selected = &selection{members: s.untracked().findMembers(choice, key)}
 		cache.byKey[key] = selected
 	}
 	return selected
+}
+
+// longList is the length from which a list of clusters is treated like a label selector.
+const longList = 16
+
+// trackSelection adds the clusters of a choice to the read set. The cache would hide these reads.
+func (s *Set) trackSelection(choice intent.ClusterChoice) {
+	switch {
+	case s.reads == nil:
+	case len(choice.Clusters) >= longList || choice.SelectsByLabel():
+		s.reads.add(kindKey(intent.KindCluster))
+	default:
+		for _, ref := range choice.Clusters {
+			track(s.reads, objectSpace, ref.Path())
+		}
+	}
 }
 
 // findMembers returns the members of a choice that is not in the cache. The caller holds its lock.
@@ -264,4 +273,18 @@ func CommonClusters(a, b []intent.Path) []intent.Path {
 		return a
 	}
 	return slices.DeleteFunc(slices.Clone(a), func(cluster intent.Path) bool { return !contains(b, cluster) })
+}
+
+// firstCommon returns the first path that two sorted lists have in common, or
+// "".
+func firstCommon(a, b []intent.Path) intent.Path {
+	if len(b) < len(a) {
+		a, b = b, a
+	}
+	for _, p := range a {
+		if _, ok := slices.BinarySearch(b, p); ok {
+			return p
+		}
+	}
+	return ""
 }

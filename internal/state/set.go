@@ -1,6 +1,7 @@
 package state
 
 import (
+	"cmp"
 	"iter"
 	"slices"
 	"strings"
@@ -18,9 +19,8 @@ type Set struct {
 	storeID  string
 	format   intent.Format
 	revision intent.Revision
-	at       time.Time // time of the last command; it never goes back
+	at       time.Time // time of the last write; it never goes back
 	settings intent.Settings
-	nextVIP  uint32 // offset at which the search for a free address starts
 
 	timeline           timeline.Timeline // zero before the first restore or recovery
 	retiredAuthorities []string          // hashes of the certificates that were removed from the agent authority
@@ -30,25 +30,29 @@ type Set struct {
 	// on any of them at the same time, so all of them share one lock.
 	copying *sync.Mutex
 
-	objects      [21]tree[intent.Path, *intent.Object] // in the order of AllKinds
-	index        tree[string, intent.Path]             // see index.go
-	vips         tree[string, intent.VIP]              // by global host
-	acknowledged tree[string, intent.Acknowledgment]   // by cluster and type
-	byID         tree[string, appliedCommand]          // commands with an idempotency key, by tenant and ID
-	bySeq        tree[string, string]                  // their keys in byID, by tenant and age
-	usage        tree[intent.Path, usage]              // by project
-	gaps         tree[intent.Path, intent.Revision]    // the last change that the history lacks, by cluster; "" for all clusters
-	leases       tree[string, intent.Lease]            // by name
+	objects      [21]tree[intent.Path, *intent.Object]  // in the order of AllKinds
+	index        tree[string, intent.Path]              // see index.go
+	vips         tree[string, intent.VIP]               // by global host
+	acknowledged tree[string, intent.Acknowledgment]    // by cluster and type
+	byID         tree[string, numberedReceipt]          // receipts, by tenant and ID
+	bySeq        tree[string, string]                   // their keys in byID, by tenant and age
+	usage        tree[intent.Path, Usage]               // by project
+	gaps         tree[intent.Path, intent.Revision]     // the last change that the history lacks, by cluster; "" for all clusters
+	leases       tree[string, intent.Lease]             // by name
+	tombstones   tree[intent.Path, time.Time]           // see [Tombstone]
+	claims       tree[intent.Path, *intent.ClaimStatus] // by cluster
 
 	selections *selections // of the clusters in objects
 	conflicts  *sync.Map   // the cache of [Set.Conflicts]
 
-	history        history         // the newest changes
-	pendingRestore *PendingRestore // nil unless a restore is in progress
+	history history // the newest changes
 
-	staged  *stagedSets // see rollout.go
-	patches []*Patch    // nil unless the Set has changes of rollouts
-	journal journal
+	staged   *stagedSets                            // the cache of [Set.WithRollout]
+	overlays map[intent.Path]*intent.ResolvedChange // by rollout; nil unless the Set is from [Set.WithRollout]
+
+	recent recentWrites
+	chunks []Chunk // of incomplete outcomes
+	reads  *keySet // nil unless the Set is from [Set.WithReadSet]
 }
 
 // InitialSet returns the Set before the first log entry. It is at the oldest
@@ -69,12 +73,15 @@ func NewSet() *Set {
 		index:        newTree[string, intent.Path](treeDegree),
 		vips:         newTree[string, intent.VIP](0),
 		acknowledged: newTree[string, intent.Acknowledgment](0),
-		byID:         newTree[string, appliedCommand](0),
+		byID:         newTree[string, numberedReceipt](0),
 		bySeq:        newTree[string, string](0),
-		usage:        newTree[intent.Path, usage](treeDegree),
+		usage:        newTree[intent.Path, Usage](treeDegree),
 		history:      history{entries: newTree[uint64, *HistoryEntry](treeDegree)},
 		gaps:         newTree[intent.Path, intent.Revision](0),
 		leases:       newTree[string, intent.Lease](0),
+		tombstones:   newTree[intent.Path, time.Time](0),
+		claims:       newTree[intent.Path, *intent.ClaimStatus](0),
+		recent:       recentWrites{bySequence: newTree[uint64, Keys](treeDegree)},
 		staged:       &stagedSets{},
 		conflicts:    &sync.Map{},
 		selections:   &selections{},
@@ -85,13 +92,30 @@ func NewSet() *Set {
 	return s
 }
 
-// Revision returns the revision of the last command that changed something.
+// Revision returns the revision of the last write that changed something.
 func (s *Set) Revision() intent.Revision { return s.revision }
 
-// Len returns the number of objects of one kind.
+// Len returns the number of objects of one kind. The result becomes part of the read set only if it is 0,
+// which suits shortcuts for unused features. To enforce a limit, use [Set.List].
 //
 //go:noinline
-func (s *Set) Len(k intent.Kind) int { return open(s.tree(k)).Len() }
+func (s *Set) Len(k intent.Kind) int {
+	n := open(s.tree(k)).Len()
+	if n == 0 && s.reads != nil {
+		s.reads.add(kindKey(k))
+	}
+	return n
+}
+
+// Time returns the time of the last write.
+func (s *Set) Time() time.Time { return s.at }
+
+// withoutCaches returns a copy of s that shares no results which depend on intents.
+func (s *Set) withoutCaches() *Set {
+	out := *s
+	out.staged, out.conflicts = &stagedSets{}, &sync.Map{}
+	return &out
+}
 
 // tree returns the objects of a kind, which must exist.
 func (s *Set) tree(k intent.Kind) tree[intent.Path, *intent.Object] {
@@ -105,6 +129,13 @@ func (s *Set) Get(p intent.Path) *intent.Object {
 		return nil
 	}
 	o, _ := get(s.tree(k), p)
+	if s.reads == nil {
+		return o
+	}
+	// The list covers all existing clusters, so the read set need not grow with the fleet.
+	if isListed := o != nil && k == intent.KindCluster && s.reads.contains(kindKey(k)); !isListed {
+		track(s.reads, objectSpace, p)
+	}
 	return o
 }
 
@@ -122,7 +153,14 @@ func (s *Set) ListAfter(k intent.Kind, prefix, after intent.Path) iter.Seq[*inte
 //go:noinline
 func (s *Set) listAfter(k intent.Kind, prefix, after intent.Path, yield func(*intent.Object) bool) {
 	start := strings.TrimSuffix(string(prefix), "/") + "/"
-	openPrefix(s.tree(k), start).Ascend(max(intent.Path(start), after), func(p intent.Path, o *intent.Object) bool {
+	if s.reads != nil {
+		var narrowest uint64
+		for key := range listKeys(k, start) {
+			narrowest = key
+		}
+		s.reads.add(narrowest)
+	}
+	open(s.tree(k)).Ascend(max(intent.Path(start), after), func(p intent.Path, o *intent.Object) bool {
 		return strings.HasPrefix(string(p), start) && (p == after || yield(o))
 	})
 }
@@ -157,16 +195,13 @@ func depthOf(k intent.Kind) int {
 // changes. It is empty until the first leader of a new store has chosen it.
 func (s *Set) StoreID() string { return s.storeID }
 
-// setStoreID returns s with its store id, at the same revision. A store that
-// has an id keeps it.
-func (s *Set) setStoreID(c Command) (*Set, Result, error) {
-	if c.StoreID == "" {
-		return s, Result{Revision: s.revision}, intent.Errorf(intent.Malformed, "a store id must not be empty")
+// withIdentity returns s with a store ID unless it has one, and with a format if that is newer.
+func (s *Set) withIdentity(storeID string, format intent.Format) *Set {
+	storeID, format = cmp.Or(s.storeID, storeID), max(s.format, format)
+	if storeID == s.storeID && format == s.format {
+		return s
 	}
-	if s.storeID != "" {
-		return s, Result{Revision: s.revision}, nil
-	}
-	next := *s // keeps its time, too, because no object changes
-	next.storeID = c.StoreID
-	return &next, Result{Revision: s.revision}, nil
+	next := s.withoutCaches()
+	next.storeID, next.format = storeID, format
+	return next
 }

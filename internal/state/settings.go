@@ -1,31 +1,50 @@
 package state
 
 import (
+	"time"
+
 	"github.com/meshwright/meshwright/api/intent"
 )
 
 // Settings returns the settings that all nodes share.
 func (s *Set) Settings() intent.Settings { return s.settings }
 
-// configure changes the settings. The suffix of default global names can't
-// change once an inbound uses it, because services would get other names.
-func (tx *txn) configure(s *intent.Settings) error {
-	if s == nil {
-		return intent.Errorf(intent.Malformed, "settings are missing")
+// Configure returns the outcome that changes the settings, or an [intent.Error]. The suffix of default global names
+// can't change while it is in use, because the index and the addresses contain these names.
+func (s *Set) Configure(settings intent.Settings, at time.Time) (*Outcome, error) {
+	if err := settings.Validate(); err != nil {
+		return nil, err
 	}
-	if err := s.Validate(); err != nil {
-		return err
+	if settings == s.settings {
+		return &Outcome{}, nil
 	}
-	if s.HostSuffix != tx.base.settings.HostSuffix {
-		for in := range tx.base.List(intent.KindInbound, "") {
-			if in.Spec.(*intent.InboundSpec).GlobalName == "" {
-				return intent.Errorf(intent.Conflict, "the suffix of global names can't change from %q to %q while %s relies on it", tx.base.settings.HostSuffix, s.HostSuffix, in.Path)
-			}
+	if user := s.findSuffixUser(); user != "" && settings.HostSuffix != s.settings.HostSuffix {
+		return nil, intent.Errorf(intent.Conflict, "the suffix of global names can't change from %q to %q while %s relies on it", s.settings.HostSuffix, settings.HostSuffix, user)
+	}
+
+	o := &Outcome{Writes: Keys{wildcardKey}, Revision: s.revision + 1, At: NormalizeTime(at), Settings: &settings}
+	if settings.HostSuffix != s.settings.HostSuffix {
+		o.Precondition = Precondition{s.recent.sequence, Keys{wildcardKey}}
+	}
+	return o, nil
+}
+
+// findSuffixUser returns an inbound or a rollout that may contain a default global name, or "".
+func (s *Set) findSuffixUser() intent.Path {
+	for in := range s.List(intent.KindInbound, "") {
+		if in.Spec.(*intent.InboundSpec).GlobalName == "" {
+			return in.Path
 		}
 	}
-	tx.next.settings = *s
-	if s.HostSuffix != tx.base.settings.HostSuffix {
+	if active := s.ActiveRollouts(); len(active) > 0 {
+		return active[0].Path
+	}
+	return ""
+}
+
+func (tx *Txn) applySettings(settings intent.Settings) {
+	if settings.HostSuffix != tx.next.settings.HostSuffix {
 		tx.breakHistory()
 	}
-	return nil
+	tx.next.settings = settings
 }

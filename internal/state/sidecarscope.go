@@ -39,7 +39,7 @@ func (f *conflictFinder) findCompetingSidecarScopes() {
 
 // findCompetingSidecars is the reverse of findCompetingSidecarScopes.
 func (f *conflictFinder) findCompetingSidecars() {
-	for other := range f.set.competingSidecars(f.own) {
+	for other := range f.set.CompetingSidecars(f.own) {
 		f.compare(SidecarScopePart, other, func(v *field.Violations, cluster string) {
 			if isNamespaceSidecar(&other.Spec.(*intent.IstioResourceSpec).Resource) {
 				v.In("sidecarScope").Add("%s already has a Sidecar for the namespace on cluster %s", other.Path, cluster)
@@ -48,9 +48,9 @@ func (f *conflictFinder) findCompetingSidecars() {
 	}
 }
 
-// competingSidecars yields the Istio resources that may conflict with the
+// CompetingSidecars yields the Istio resources that may conflict with the
 // Sidecar of a group.
-func (s *Set) competingSidecars(group *intent.Object) iter.Seq[*intent.Object] {
+func (s *Set) CompetingSidecars(group *intent.Object) iter.Seq[*intent.Object] {
 	spec := group.Spec.(*intent.GroupSpec)
 	if !spec.SidecarScope {
 		return func(func(*intent.Object) bool) {}

@@ -54,7 +54,7 @@ func TestStagingIsOnlyACache(t *testing.T) {
 				}
 			}
 			for _, o := range warm.ActiveRollouts() {
-				if now := next.Get(o.Path); isActiveRollout(now) && next.WithRollout(now).PatchOf(o.Path) == warm.WithRollout(o).PatchOf(o.Path) {
+				if now := next.Get(o.Path); IsActiveRollout(now) && next.WithRollout(now).PatchOf(o.Path) == warm.WithRollout(o).PatchOf(o.Path) {
 					reused++
 				}
 			}

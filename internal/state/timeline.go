@@ -18,11 +18,84 @@ func (s *Set) Timeline() timeline.Timeline {
 	return t
 }
 
-// forkTimeline starts the timeline that continues a backup. All nodes derive the same ID for it.
-func (tx *txn) forkTimeline(backup *Set, c Command) {
+// Continues reports whether a backup is an earlier state of this store, so that the store knows all of its writes.
+func (s *Set) Continues(backup *Set) bool {
+	point := timeline.Point{Timeline: backup.Timeline().ID, Revision: backup.revision}
+	return s.Timeline().Includes(point) && backup.revision <= s.revision
+}
+
+// A Fork starts the timeline that continues a backup.
+type Fork struct {
+	Timeline timeline.Timeline `json:"timeline"`
+	Records  []Record          `json:"records"` // the backup's header, status, tombstones, receipts and history
+}
+
+// Fork makes the write start a timeline that continues a backup. It must precede all other calls, because it
+// changes the revision. The caller writes the backup's objects and addresses.
+func (tx *Txn) Fork(backup *Set) {
+	tx.next.revision = max(tx.base.revision, backup.revision) + 1
+	if backup.storeID != tx.base.storeID {
+		tx.next.revision += RevisionGap
+	}
 	own := tx.base.Timeline()
-	sum := sha256.Sum256(fmt.Appendln(nil, own.ID, tx.next.revision, tx.next.at.UnixNano(), c.ID))
+	sum := sha256.Sum256(fmt.Appendln(nil, own.ID, tx.next.revision, tx.next.at.UnixNano()))
 	tx.next.timeline = backup.Timeline().Fork(backup.revision, hex.EncodeToString(sum[:8]), tx.next.revision, own)
+
+	fork := &Fork{Timeline: tx.next.timeline}
+	for r := range backup.ForBackup().Records() {
+		switch {
+		case r.Object != nil, r.VIP != nil, r.Lease != nil:
+		case r.HistoryEntry != nil && !tx.base.history.isEmpty():
+		default:
+			fork.Records = append(fork.Records, r)
+		}
+	}
+	tx.outcome.Fork, tx.outcome.Revision = fork, tx.next.revision
+	tx.base.reads.add(wildcardKey)
+	tx.writes.add(wildcardKey)
+}
+
+// applyFork adds the content of a backup that is not an object. The store's own status and receipts take
+// precedence, and the backup's history is used only by a store that had none.
+func (tx *Txn) applyFork(f *Fork) error {
+	backup := NewSet()
+	for _, r := range f.Records {
+		if err := backup.add(r); err != nil {
+			return err
+		}
+	}
+	tx.next.timeline = f.Timeline
+	if tx.base.history.isEmpty() {
+		tx.next.history, tx.next.gaps = backup.history, backup.gaps
+	} else {
+		tx.breakHistory()
+	}
+	for cluster, before := range open(backup.tombstones).Scan {
+		tx.PutTombstone(Tombstone{cluster, before})
+	}
+	for cluster, status := range open(backup.claims).Scan {
+		if tx.next.Claim(cluster) == nil {
+			tx.PutClaim(status)
+		}
+	}
+
+	own := tx.next.acknowledged
+	tx.next.acknowledged = backup.acknowledged
+	tx.forgetVersions()
+	for key, a := range open(own).Scan {
+		writable(tx, &tx.next.acknowledged).Set(key, a)
+	}
+
+	tx.next.byID, tx.next.bySeq = newTree[string, numberedReceipt](0), newTree[string, string](0)
+	for r := range backup.scanReceipts {
+		if _, isKnown := tx.base.Receipt(r.Tenant, r.ID); !isKnown {
+			tx.next.addReceipt(r)
+		}
+	}
+	for r := range tx.base.scanReceipts {
+		tx.next.addReceipt(r)
+	}
+	return nil
 }
 
 // Accept returns the operation by which an admin accepts the store's timeline for a cluster.
@@ -42,11 +115,11 @@ func (s *Set) AcceptedAt(cluster intent.Path) time.Time {
 
 // forgetVersions marks the acknowledgments as being of unknown versions. The clusters may have
 // acknowledged later ones, which were lost with the writes.
-func (tx *txn) forgetVersions() {
+func (tx *Txn) forgetVersions() {
 	old := tx.next.acknowledged
 	tx.next.acknowledged = newTree[string, intent.Acknowledgment](0)
 	for key, a := range open(old).Scan {
-		if a.Facts == nil && isReport(a.Type) { // the version of facts, or of a denial, is a digest of its own
+		if a.Facts == nil { // the version of facts is a digest of its own
 			a.Version, a.Revision = "", 0
 		}
 		if a.Agent != nil { // without its digest, the agent has to send the whole report again
@@ -55,4 +128,22 @@ func (tx *txn) forgetVersions() {
 		}
 		open(tx.next.acknowledged).Set(key, a)
 	}
+}
+
+// RevisionGap is added to the revision when clients may know revisions that
+// this store does not: those of another store, or of a majority that was lost.
+// None of them may get another meaning.
+const RevisionGap intent.Revision = 1_000_000_000
+
+// WithNewStoreID returns s as the beginning of another store, for a recovery
+// without the majority. Members of the old store may have applied more
+// commands, and clients may have seen the result, so the revision makes a leap
+// and all leases end. The new timeline has the id of the store.
+func (s *Set) WithNewStoreID(id string) *Set {
+	tx := begin(s.ForBackup(), s.at)
+	next := tx.next
+	next.storeID, next.revision, next.leases = id, s.revision+RevisionGap, newTree[string, intent.Lease](0)
+	next.timeline = s.Timeline().Fork(s.revision, id, next.revision, s.Timeline())
+	tx.forgetVersions()
+	return next
 }

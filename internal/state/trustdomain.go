@@ -249,7 +249,7 @@ func (s *Set) MayMatchPattern(domain string) bool {
 // ClientsPlacedByLabel yields the clients whose apps are placed by labels. Only these may have a [DomainPattern].
 func (s *Set) ClientsPlacedByLabel() iter.Seq[*intent.Object] {
 	return func(yield func(*intent.Object) bool) {
-		for group := range s.lookup(bySelecting, "") {
+		for group := range s.Lookup(BySelecting, "") {
 			if group.Kind() != intent.KindGroup {
 				continue
 			}

@@ -2,52 +2,45 @@ package state
 
 import (
 	"slices"
-	"sync"
 	"time"
 
-	"github.com/tidwall/btree"
-
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/waves"
 )
 
-// A txn builds the next Set while a command is applied. It copies a tree before
-// it first writes to it, and never changes the base.
-type txn struct {
-	base, next   *Set
-	copied       []any         // trees that belong to next
+// A Txn collects the changes of one write, and maintains a Set that contains them. It validates nothing, and
+// never modifies the Set on which it began.
+type Txn struct {
+	base, next *Set
+	copied     []any // the trees that belong to next
+
 	changedPaths []intent.Path // in the order of the first write
 	seen         map[intent.Path]bool
-	diverted     map[int]intent.Effect // see [divertedOps]
+	releasedVIPs []StoredVIP
 
-	knownMatchKeys map[*intent.Object][]string // by routing rule, because each is compared with all others
-
-	wantedVIPs    map[intent.Path]intent.VIP // of new intents, which had them in another store
-	reservedVIPs  map[string]intent.VIP      // of the rollout that is being applied
-	allocatedVIPs map[string]intent.VIP      // by host
-	releasedVIPs  []StoredVIP
+	outcome Outcome // without the objects
+	writes  *keySet // nil unless the Txn is from [Set.Begin]
 }
 
-// begin starts a txn on s. The time of a Set never goes back, whatever time the
-// command has.
-func begin(s *Set, at time.Time) *txn {
-	next := *s
-	next.revision++
-	next.staged, next.conflicts = &stagedSets{}, &sync.Map{}
-	next.renewJournal()
-	next.at = normalizeTime(at)
-	if next.at.Before(s.at) {
-		next.at = s.at
-	}
-	if next.pendingRestore != nil && next.at.Sub(next.pendingRestore.At) > restorePause {
-		next.pendingRestore = nil
-	}
-	return &txn{base: s, next: &next, seen: map[intent.Path]bool{}, wantedVIPs: map[intent.Path]intent.VIP{}}
+// Begin starts a write at the next revision. The time of a Set never goes back, even if at is earlier.
+func (s *Set) Begin(at time.Time) *Txn {
+	tx := begin(s, at)
+	tx.next.revision++
+	tx.writes = newKeySet()
+	return tx
 }
 
-// normalizeTime returns a time as the Set stores it: in UTC and without a
+// begin starts a Txn that keeps the revision and produces no outcome.
+func begin(s *Set, at time.Time) *Txn {
+	next := s.withoutCaches()
+	next.at = later(NormalizeTime(at), s.at)
+	return &Txn{base: s, next: next, seen: map[intent.Path]bool{}}
+}
+
+// NormalizeTime returns a time as the Set stores it: in UTC and without a
 // monotonic clock reading, so that it is the same after a restart. A time that
 // JSON can't represent becomes the zero time.
-func normalizeTime(at time.Time) time.Time {
+func NormalizeTime(at time.Time) time.Time {
 	at = at.Round(0).UTC()
 	if at.Year() < 1 || at.Year() > 9999 {
 		return time.Time{}
@@ -55,70 +48,115 @@ func normalizeTime(at time.Time) time.Time {
 	return at
 }
 
-func (tx *txn) tree(k intent.Kind) treeWriter[intent.Path, *intent.Object] {
-	if k == intent.KindCluster {
-		tx.next.selections = &selections{}
+// View returns a Set that changes with each write of the Txn. It must not be used for [Set.Conflicts] or
+// [Set.WithRollout], whose results are cached: use [Txn.Snapshot].
+func (tx *Txn) View() *Set { return tx.next }
+
+// Snapshot returns an immutable Set with the changes so far. Its history doesn't contain them.
+func (tx *Txn) Snapshot() *Set {
+	tx.copied = nil // further writes must copy the trees again
+	return tx.next.withoutCaches()
+}
+
+// Put stores an object. The caller must not modify it afterwards.
+func (tx *Txn) Put(o *intent.Object) { tx.replace(o.Path, o) }
+
+// Delete removes one object, without its children. A cluster also loses its status.
+func (tx *Txn) Delete(p intent.Path) {
+	tx.replace(p, nil)
+	if p.Kind() == intent.KindCluster {
+		tx.resetStatus(p)
+		tx.outcome.ResetClusters = append(tx.outcome.ResetClusters, p)
 	}
-	i := slices.Index(intent.AllKinds, k)
-	return newTreeWriter(tx, &tx.next.objects[i], i)
 }
 
-func (tx *txn) index() treeWriter[string, intent.Path] {
-	return newTreeWriter(tx, &tx.next.index, indexTree)
-}
-
-func (tx *txn) vips() treeWriter[string, intent.VIP] {
-	return newTreeWriter(tx, &tx.next.vips, vipTree)
-}
-
-func (tx *txn) acknowledged() *btree.Map[string, intent.Acknowledgment] {
-	return writable(tx, &tx.next.acknowledged)
-}
-
-func (tx *txn) leases() *btree.Map[string, intent.Lease] { return writable(tx, &tx.next.leases) }
-
-func (tx *txn) historyGaps() *btree.Map[intent.Path, intent.Revision] {
-	return writable(tx, &tx.next.gaps)
-}
-
-// changes returns the difference between the base and the next Set, in the
-// order of the first write to each object. Objects that were created and
-// deleted again are left out.
-func (tx *txn) changes() []Change {
-	var out []Change
-	for _, p := range tx.changedPaths {
-		c := Change{Path: p, Old: tx.base.Get(p), New: tx.next.Get(p)}
-		if c.Old != c.New {
-			out = append(out, c)
-		}
-	}
-	return out
-}
-
-// replace puts o in the place of old; either may be nil. It updates the data that derives from
-// the object: its index keys, and the acknowledgments of a cluster. When a group's
-// namespace changes, the index keys of the objects in it change too.
-func (tx *txn) replace(p intent.Path, old, o *intent.Object) {
-	var moved []*intent.Object
-	if old != nil && o != nil && p.Kind() == intent.KindGroup && old.Spec.(*intent.GroupSpec).Namespace != o.Spec.(*intent.GroupSpec).Namespace {
+// replace stores an object, or deletes it if o is nil, and updates the indexes.
+func (tx *Txn) replace(p intent.Path, o *intent.Object) {
+	kind, old := p.Kind(), tx.next.Get(p)
+	var moved []*intent.Object // their index keys contain the group's namespace
+	if kind == intent.KindGroup && (o == nil || o.Spec.(*intent.GroupSpec).Namespace != tx.next.Namespace(p)) {
 		moved = tx.next.namespacedObjects(p)
 	}
 	was := tx.next.keysOfAll(append(moved, old))
-	isFirstCluster := p.Kind() == intent.KindCluster && tx.next.selections == tx.base.selections
+
+	objects := writable(tx, &tx.next.objects[slices.Index(intent.AllKinds, kind)])
 	if o == nil {
-		tx.tree(p.Kind()).Delete(p)
-		if p.Kind() == intent.KindCluster {
-			tx.forgetAcknowledgments(p)
-		}
+		objects.Delete(p)
 	} else {
-		tx.tree(p.Kind()).Set(p, o)
+		objects.Set(p, o)
 	}
-	if isFirstCluster {
-		tx.next.selections = tx.base.selections.after(p)
+	if kind == intent.KindCluster {
+		if tx.next.selections == tx.base.selections {
+			tx.next.selections = tx.base.selections.after(p)
+		} else {
+			tx.next.selections = &selections{}
+		}
 	}
 	tx.reindex(was, tx.next.keysOfAll(append(moved, o)))
+
 	if !tx.seen[p] {
 		tx.seen[p] = true
 		tx.changedPaths = append(tx.changedPaths, p)
 	}
+}
+
+// Changes returns the changed objects, in the order of the first write to each. It omits objects that
+// were created and deleted again.
+func (tx *Txn) Changes() []Change { return changesAt(tx.base, tx.next, tx.changedPaths) }
+
+// Outcome ends the Txn, and returns its changes without a precondition.
+func (tx *Txn) Outcome() *Outcome {
+	o, changes := tx.outcome, tx.Changes()
+	for _, c := range changes {
+		o.Objects = append(o.Objects, StoredObject{c.Path, withoutKnownChange(c)})
+		track(tx.writes, objectSpace, c.Path)
+		if invalidatesLists(c) {
+			for key := range listKeys(c.Path.Kind(), string(c.Path)) {
+				tx.writes.add(key)
+			}
+		}
+	}
+	for project, growth := range UsageGrowth(changes) {
+		if growth != (Usage{}) {
+			track(tx.writes, usageSpace, project)
+		}
+	}
+
+	if len(changes) > 0 {
+		o.Revision = tx.next.revision
+	}
+	o.At, o.Writes = tx.next.at, tx.writes.close()
+	return &o
+}
+
+// invalidatesLists reports whether a change invalidates the decisions that have listed objects of its kind.
+// docs/design/write-path.md explains the exceptions.
+func invalidatesLists(c Change) bool {
+	switch {
+	case c.Path.Kind() == intent.KindCluster:
+		return c.Old != nil
+	case keepsResolvedChange(c):
+		return c.New.Spec.(*intent.RolloutSpec).Progress.Phase == waves.RollingBack
+	}
+	return true
+}
+
+// keepsResolvedChange reports whether a change only updates the progress of an active rollout.
+func keepsResolvedChange(c Change) bool {
+	if c.Path.Kind() != intent.KindRollout || !IsActiveRollout(c.Old) || c.New == nil {
+		return false
+	}
+	return c.Old.Spec.(*intent.RolloutSpec).Resolved == c.New.Spec.(*intent.RolloutSpec).Resolved
+}
+
+// withoutKnownChange returns the new object of a change for the log. Each step of a rollout would otherwise
+// repeat all objects that the rollout delivers.
+func withoutKnownChange(c Change) *intent.Object {
+	if !keepsResolvedChange(c) {
+		return c.New
+	}
+	o, r := *c.New, *c.New.Spec.(*intent.RolloutSpec)
+	r.Ops, r.Resolved = nil, nil
+	o.Spec = &r
+	return &o
 }

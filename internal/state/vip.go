@@ -2,9 +2,7 @@ package state
 
 import (
 	"encoding/binary"
-	"maps"
 	"net/netip"
-	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
 )
@@ -13,6 +11,7 @@ import (
 //
 //go:noinline
 func (s *Set) VIP(host string) intent.VIP {
+	track(s.reads, addressSpace, host)
 	vip, _ := get(s.vips, host)
 	return vip
 }
@@ -31,95 +30,11 @@ func (s *Set) HostWithVIP(o *intent.Object) string {
 	return ""
 }
 
-// needsVIP reports whether any object needs virtual addresses for a host.
-func (s *Set) needsVIP(host string) bool { return s.has(byHost, host) || s.has(byOutboundVIP, host) }
+// NeedsVIP reports whether any object needs virtual addresses for a host.
+func (s *Set) NeedsVIP(host string) bool { return s.has(ByHost, host) || s.has(ByOutboundVIP, host) }
 
-// allocateVIPs releases the addresses of hosts that no longer need them, then allocates
-// addresses for new hosts. With an error it returns the object that got no address.
-func (tx *txn) allocateVIPs(affected affectedObjects) (intent.Path, error) {
-	for _, host := range tx.releasedHosts(affected) {
-		vip, ok := tx.vips().Delete(host)
-		if !ok {
-			continue
-		}
-		tx.releasedVIPs = append(tx.releasedVIPs, StoredVIP{host, vip})
-		for _, key := range vipKeys(vip, host) {
-			tx.index().Delete(key)
-		}
-	}
-	tx.allocateWantedVIPs()
-	for _, p := range slices.Sorted(maps.Keys(affected)) {
-		host := tx.next.HostWithVIP(tx.next.Get(p))
-		if _, ok := get(tx.next.vips, host); ok || host == "" {
-			continue
-		}
-		vip, err := tx.chooseVIP(host)
-		if err != nil {
-			return p, err
-		}
-		tx.setVIP(host, vip)
-	}
-	tx.shareVIPs()
-	return "", nil
-}
-
-// shareVIPs counts the addresses of a new outbound's host as allocated even if another outbound has them already.
-// A rollout then reserves them, and keeps them if the other one, which may be another project's, is deleted.
-func (tx *txn) shareVIPs() {
-	for _, c := range tx.changes() {
-		if c.New == nil || c.Path.Kind() != intent.KindOutbound {
-			continue
-		}
-		if host := tx.next.HostWithVIP(c.New); host != "" && (c.Old == nil || tx.base.HostWithVIP(c.Old) != host) {
-			tx.setVIP(host, tx.next.VIP(host))
-		}
-	}
-}
-
-// releasedHosts returns, in order, the hosts for which changed objects needed addresses, and
-// no object needs any now.
-func (tx *txn) releasedHosts(affected affectedObjects) []string {
-	lost := map[string]bool{}
-	check := func(p intent.Path) {
-		if old := tx.base.Get(p); old != nil {
-			lost[tx.base.HostWithVIP(old)] = true
-		}
-	}
-	for p := range affected {
-		check(p)
-	}
-	for _, p := range tx.changedPaths {
-		check(p)
-	}
-	delete(lost, "")
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(lost)), tx.next.needsVIP)
-}
-
-// nextFreeVIP returns the next pair of addresses of which neither is in use. It
-// goes through the whole range before it uses a released address again.
-func (tx *txn) nextFreeVIP() (intent.VIP, error) {
-	settings := tx.next.settings
-	size := vipRangeSize(settings)
-	tries := size
-	if open(tx.next.vips).Len() >= int(size) { // all are in use, so don't try each
-		tries = 0
-	}
-	for range tries {
-		offset := tx.next.nextVIP % size
-		tx.next.nextVIP = (offset + 1) % size
-		if offset == 0 || offset == size-1 { // network and broadcast address
-			continue
-		}
-		vip := intent.VIP{V4: addrAt(settings.VIPv4, offset), V6: addrAt(settings.VIPv6, offset)}
-		if !tx.next.has(byVIP, vip.V4.String()) && !tx.next.has(byVIP, vip.V6.String()) {
-			return vip, nil
-		}
-	}
-	return intent.VIP{}, intent.Errorf(intent.Conflict, "no virtual address is left in %s: delete inbound or outbound intents, or give the store a larger range", settings.VIPv4)
-}
-
-// vipRangeSize returns the number of addresses in the store's range.
-func vipRangeSize(settings intent.Settings) uint32 {
+// VIPRangeSize returns the number of addresses in the store's range.
+func VIPRangeSize(settings intent.Settings) uint32 {
 	return 1 << min(settings.VIPv4.Addr().BitLen()-settings.VIPv4.Bits(), 24)
 }
 
@@ -133,7 +48,7 @@ var instanceRangeV4, instanceRangeV6 = netip.MustParsePrefix("240.0.0.0/8"), net
 // instance. It also differs between hosts: ztunnel routes by address and ignores exportTo, so with a
 // common address it could send one project's request to the service of another.
 func (s *Set) InstanceVIP(host string) intent.VIP {
-	own, size := s.VIP(host).V4.As16(), vipRangeSize(s.settings)
+	own, size := s.VIP(host).V4.As16(), VIPRangeSize(s.settings)
 	offset := binary.BigEndian.Uint32(own[12:]) % size
 	if s.settings.VIPv4.Contains(instanceRangeV4.Addr()) {
 		offset += size
@@ -155,42 +70,48 @@ func addrAt(p netip.Prefix, offset uint32) netip.Addr {
 
 // vipKeys returns the index keys of a host's addresses.
 func vipKeys(v intent.VIP, host string) []string {
-	return []string{indexKey(byVIP, v.V4.String(), intent.Path(host)), indexKey(byVIP, v.V6.String(), intent.Path(host))}
+	return []string{indexKey(ByVIP, v.V4.String(), intent.Path(host)), indexKey(ByVIP, v.V6.String(), intent.Path(host))}
 }
 
-// allocateWantedVIPs gives new hosts the addresses that their intents had in another store,
-// as far as they are free.
-func (tx *txn) allocateWantedVIPs() {
-	for _, p := range slices.Sorted(maps.Keys(tx.wantedVIPs)) {
-		o, vip := tx.next.Get(p), tx.wantedVIPs[p]
-		if o == nil || tx.next.HostWithVIP(o) == "" {
-			continue
+// TakenVIPs counts the addresses that no new host can get, with the network and the broadcast address.
+// The result is not part of the read set, or all writes of new services would conflict.
+func (s *Set) TakenVIPs() int {
+	n := 2 + open(s.vips).Len()
+	for _, o := range s.ActiveRollouts() {
+		n += len(o.Spec.(*intent.RolloutSpec).ReservedVIPs)
+	}
+	return n
+}
+
+// SetVIP stores the addresses of a host, or releases them if vip is zero.
+func (tx *Txn) SetVIP(host string, vip intent.VIP) {
+	old := tx.next.VIP(host)
+	if old == vip {
+		return
+	}
+	if old.V4.IsValid() {
+		writable(tx, &tx.next.vips).Delete(host)
+		tx.releasedVIPs = append(tx.releasedVIPs, StoredVIP{host, old})
+		for _, key := range vipKeys(old, host) {
+			tx.setIndex(key, "")
 		}
-		host := tx.next.HostWithVIP(o)
-		_, hasSome := get(tx.next.vips, host)
-		isFree := !tx.next.has(byVIP, vip.V4.String()) && !tx.next.has(byVIP, vip.V6.String())
-		if _, isReserved := tx.reservedVIP(host); !hasSome && !isReserved && isFree {
-			tx.setVIP(host, vip)
+	}
+	if vip.V4.IsValid() {
+		writable(tx, &tx.next.vips).Set(host, vip)
+		for _, key := range vipKeys(vip, host) {
+			tx.setIndex(key, intent.Path(host))
 		}
 	}
+	track(tx.writes, addressSpace, host)
+	tx.outcome.VIPs = append(tx.outcome.VIPs, StoredVIP{host, vip})
 }
 
-// setVIP stores the addresses of a host.
-func (tx *txn) setVIP(host string, vip intent.VIP) {
-	if tx.allocatedVIPs == nil {
-		tx.allocatedVIPs = map[string]intent.VIP{}
-	}
-	tx.allocatedVIPs[host] = vip
-	tx.vips().Set(host, vip)
-	for _, key := range vipKeys(vip, host) {
-		tx.index().Set(key, intent.Path(host))
-	}
+// IsFreeVIP reports whether no host uses either address, and no rollout has reserved them.
+func (s *Set) IsFreeVIP(vip intent.VIP) bool {
+	return !s.has(ByVIP, vip.V4.String()) && !s.has(ByVIP, vip.V6.String())
 }
 
-// chooseVIP returns the addresses for a new host: those that a rollout has reserved, or free ones.
-func (tx *txn) chooseVIP(host string) (intent.VIP, error) {
-	if vip, isReserved := tx.reservedVIP(host); isReserved {
-		return vip, nil
-	}
-	return tx.nextFreeVIP()
+// VIPAt returns the addresses at an offset into the store's ranges.
+func (s *Set) VIPAt(offset uint32) intent.VIP {
+	return intent.VIP{V4: addrAt(s.settings.VIPv4, offset), V6: addrAt(s.settings.VIPv6, offset)}
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/klauspost/compress/s2"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -27,14 +28,14 @@ func newSet(t testing.TB, n int) *state.Set {
 	t.Helper()
 	set := state.NewSet()
 	for start := 0; start < n; start += intent.MaxOps {
-		c := state.Command{Kind: state.Transact, At: time.Now().UTC()}
+		c := rules.Command{Kind: rules.Transact, At: time.Now().UTC()}
 		for i := start; i < min(n, start+intent.MaxOps); i++ {
 			name := fmt.Sprintf("c%06d", i)
 			o := &intent.Object{Metadata: intent.Metadata{Name: name}, Spec: &intent.ClusterSpec{Network: "net-" + name}}
 			o.Normalize()
 			c.Ops = append(c.Ops, intent.Op{Method: intent.Create, Path: intent.ClusterPath("acme", name), Object: o})
 		}
-		next, _, err := set.Apply(c)
+		next, _, err := rules.Apply(set, c)
 		if err != nil {
 			t.Fatal(err)
 		}

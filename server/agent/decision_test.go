@@ -19,7 +19,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/fleettest"
-	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/internal/timeline"
@@ -203,7 +203,7 @@ func TestLostWritesAppliedAgain(t *testing.T) {
 	next.servers = f.servers
 	next.store.Restore(t, backup)
 	extra := fleettest.PutOp(t, clientPath(1)+"/access-points/extra", fleettest.AccessPointSpec("DELETE"))
-	later := state.Command{Kind: state.Transact, At: fleettest.Epoch.Add(time.Hour), Ops: append(fleettest.ServiceOps(t, 0, 1), extra)}
+	later := rules.Command{Kind: rules.Transact, At: fleettest.Epoch.Add(time.Hour), Ops: append(fleettest.ServiceOps(t, 0, 1), extra)}
 	if err := next.store.Run(later); err != nil {
 		t.Fatal(err)
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/clusters"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/server"
 )
@@ -43,7 +44,7 @@ type clusterStore struct{ set *state.Set }
 func newClusterStore(cluster intent.Path) (clusterStore, error) {
 	record := &intent.Object{Path: cluster, Metadata: intent.Metadata{Name: cluster.Name()}, Spec: &intent.ClusterSpec{}}
 	record.Normalize()
-	set, _, err := state.NewSet().Apply(state.Command{Kind: state.Transact, Ops: []intent.Op{{Method: intent.Put, Path: cluster, Object: record}}})
+	set, _, err := rules.Apply(state.NewSet(), rules.Command{Kind: rules.Transact, Ops: []intent.Op{{Method: intent.Put, Path: cluster, Object: record}}})
 	return clusterStore{set}, err
 }
 

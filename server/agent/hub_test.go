@@ -38,9 +38,13 @@ func (testStore) WaitCurrent(context.Context) error { return nil }
 
 func (testStore) Barrier(context.Context) error { return nil }
 
-func (s testStore) Propose(_ context.Context, c state.Command) (state.Result, error) {
-	c.At = fleettest.Epoch
-	return state.Result{}, s.Run(c)
+func (s testStore) Update(ctx context.Context, priority state.Priority, decide state.DecideFunc) (state.Result, error) {
+	return state.NewWriter(s).Update(ctx, priority, decide)
+}
+
+func (s testStore) Propose(ctx context.Context, o *state.Outcome) (state.Result, error) {
+	o.At = fleettest.Epoch
+	return s.MemoryStore.Propose(ctx, o)
 }
 
 // fleet is a store with hubs that serve it, and the credentials for agents to join them.

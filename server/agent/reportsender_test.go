@@ -17,7 +17,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/internal/fleettest"
-	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
@@ -107,7 +107,7 @@ func TestReportDigests(t *testing.T) {
 			stored = append(stored, a.Type)
 		}
 		if len(taken) > 0 {
-			if err := f.store.Run(state.Command{Kind: state.Acknowledge, At: time.Now(), Acknowledgments: taken}); err != nil {
+			if err := f.store.Run(rules.Command{Kind: rules.Acknowledge, At: time.Now(), Acknowledgments: taken}); err != nil {
 				t.Fatal(err)
 			}
 		}

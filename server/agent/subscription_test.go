@@ -15,7 +15,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/fleettest"
-	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/snapshot/bundle"
@@ -103,7 +103,7 @@ func withoutReport() bool { return true }
 func (f *fleet) storeReport(h *hub) func() bool {
 	return func() bool {
 		if taken := h.tracker.TakeAcknowledgments(); len(taken) > 0 {
-			if err := f.store.Run(state.Command{Kind: state.Acknowledge, At: time.Now(), Acknowledgments: taken}); err != nil {
+			if err := f.store.Run(rules.Command{Kind: rules.Acknowledge, At: time.Now(), Acknowledgments: taken}); err != nil {
 				f.t.Error(err)
 			}
 		}

@@ -1,8 +1,6 @@
 package enrollment
 
 import (
-	"context"
-	"fmt"
 	"time"
 
 	"google.golang.org/grpc/codes"
@@ -22,40 +20,29 @@ const (
 	maxLapsedDeletes = 100                // with one new request
 )
 
-// requestApproval stores the join request of an agent, unless it has one. It returns the refusal
-// for the agent. sharedToken is the ID of its token, or "".
-func (s *Server) requestApproval(ctx context.Context, set *state.Set, a *applicant, reason, sharedToken string) error {
+// requestApproval makes an agent wait for approval, and stores its join request unless it has one.
+// sharedToken is the ID of its token, or "".
+func requestApproval(set *state.Set, a *applicant, reason, sharedToken string) (admission, error) {
 	if err := checkQuarantine(set, a.cluster); err != nil {
-		return err
+		return admission{}, err
 	}
-	request := set.JoinRequest(a.requestPath(), a.now)
-	if request == nil {
-		request = &intent.JoinRequestSpec{Reason: reason, Address: a.address, SharedToken: sharedToken, ExpiresAt: a.now.Add(requestLifetime)}
-		if err := s.createRequest(ctx, set, a, request); err != nil {
-			return err
-		}
+	request := &intent.JoinRequestSpec{Reason: reason, Address: a.address, SharedToken: sharedToken, ExpiresAt: a.now.Add(requestLifetime)}
+	switch known := set.JoinRequest(a.requestPath(), a.now); {
+	case known == nil:
+		return createRequest(set, a, request)
+	case known.Denied:
+		return admission{}, refusef(codes.PermissionDenied, "%s, and an admin has denied the agent's key %s", reason, a.fingerprint)
 	}
-	if request.Denied {
-		return refusef(codes.PermissionDenied, "%s, and an admin has denied the agent's key %s", reason, a.fingerprint)
-	}
-	return refusef(codes.FailedPrecondition, "%s: the agent waits for `meshwright cluster approve %s %s`", reason, a.cluster.ClusterName(), a.fingerprint)
+	return admission{request: request}, nil
 }
 
-func (s *Server) createRequest(ctx context.Context, set *state.Set, a *applicant, request *intent.JoinRequestSpec) error {
-	// The limits are counted in this node's Set, so concurrent requests must not pass them together.
-	select {
-	case s.creating <- struct{}{}:
-		defer func() { <-s.creating }()
-	case <-ctx.Done():
-		return ctx.Err()
-	}
+func createRequest(set *state.Set, a *applicant, request *intent.JoinRequestSpec) (admission, error) {
 	ops := []intent.Op{set.Replace(a.requestPath(), request)}
-	latest := s.config.Store.Set()
 	var ofCluster, ofToken int
-	for o := range latest.List(intent.KindJoinRequest, "") {
+	for o := range set.List(intent.KindJoinRequest, "") {
 		switch other := o.Spec.(*intent.JoinRequestSpec); {
 		case o.Path == a.requestPath():
-		case latest.HasLapsed(o, a.now):
+		case set.HasLapsed(o, a.now):
 			if len(ops) <= maxLapsedDeletes {
 				ops = append(ops, state.DeleteOp(o))
 			}
@@ -67,13 +54,9 @@ func (s *Server) createRequest(ctx context.Context, set *state.Set, a *applicant
 		}
 	}
 	if ofCluster >= maxRequestsPerCluster || request.SharedToken != "" && ofToken >= maxRequestsPerToken {
-		return refusef(codes.ResourceExhausted, "%s, and too many agents wait for approval: an admin must first decide on those in `meshwright cluster requests`", request.Reason)
+		return admission{}, refusef(codes.ResourceExhausted, "%s, and too many agents wait for approval: an admin must first decide on those in `meshwright cluster requests`", request.Reason)
 	}
-	if err := s.propose(ctx, a, ops); err != nil {
-		return fmt.Errorf("store a join request: %w", err)
-	}
-	s.config.Logger.WarnContext(ctx, "an agent waits for approval", "cluster", a.cluster.ClusterName(), "key", a.fingerprint, "peer", a.address, "reason", request.Reason)
-	return nil
+	return admission{ops: ops, request: request}, nil
 }
 
 // checkQuarantine refuses the agents of a quarantined cluster. The code has them ask again, so that an admin

@@ -2,7 +2,6 @@ package enrollment
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"time"
 
@@ -23,31 +22,31 @@ func NewJoinRequest(token string, certificateRequest []byte) *agentpb.JoinReques
 
 // Join exchanges a join token for the first certificate of an agent.
 func (s *Server) Join(ctx context.Context, r *agentpb.JoinRequest) (*agentpb.Credentials, error) {
-	return s.answer(ctx, "join", r.CertificateRequest, func(set *state.Set, a *applicant) error {
+	return s.answer(ctx, "join", r.CertificateRequest, func(set *state.Set, a *applicant) (admission, error) {
 		hash, isSigned := access.VerifyJoin(r.Cluster, r.TokenKey, r.Signature, r.CertificateRequest)
 		if a.cluster = intent.ParseClusterName(r.Cluster); a.cluster == "" || !isSigned {
-			return refusef(codes.InvalidArgument, "this is not a join token: `meshwright cluster token PROVIDER/CLUSTER` makes one, and a shared token needs the cluster's name in the place of its %s", access.AnyCluster)
+			return admission{}, refusef(codes.InvalidArgument, "this is not a join token: `meshwright cluster token PROVIDER/CLUSTER` makes one, and a shared token needs the cluster's name in the place of its %s", access.AnyCluster)
 		}
 		if a.isAdmitted(set) {
-			return nil
+			return admission{}, nil
 		}
 		tokens := set.Agent(a.cluster).JoinTokens
 		i := slices.IndexFunc(tokens, func(t intent.JoinToken) bool { return t.Hash == hash })
 		switch {
 		case i < 0:
-			return s.useSharedToken(ctx, set, a, hash)
+			return useSharedToken(set, a, hash)
 		case !tokens[i].UsedAt.IsZero() && tokens[i].UsedBy != a.fingerprint:
-			return s.requestApproval(ctx, set, a, "the join token was used at "+tokens[i].UsedAt.Format(time.RFC3339)+", and is good for one agent", "")
+			return requestApproval(set, a, "the join token was used at "+tokens[i].UsedAt.Format(time.RFC3339)+", and is good for one agent", "")
 		case !a.now.Before(tokens[i].ExpiresAt):
-			return s.requestApproval(ctx, set, a, "the join token expired at "+tokens[i].ExpiresAt.Format(time.RFC3339), "")
+			return requestApproval(set, a, "the join token expired at "+tokens[i].ExpiresAt.Format(time.RFC3339), "")
 		}
-		return s.useToken(ctx, set, a, i)
+		return useToken(set, a, i), nil
 	})
 }
 
 // useToken uses up the join token at an index of the agent record. An earlier join request of
 // the agent is thereby settled.
-func (s *Server) useToken(ctx context.Context, set *state.Set, a *applicant, i int) error {
+func useToken(set *state.Set, a *applicant, i int) admission {
 	agent := set.Agent(a.cluster)
 	agent.JoinTokens = slices.Clone(agent.JoinTokens)
 	agent.JoinTokens[i].UsedAt, agent.JoinTokens[i].UsedBy = a.now, a.fingerprint
@@ -55,24 +54,21 @@ func (s *Server) useToken(ctx context.Context, set *state.Set, a *applicant, i i
 	if request := set.Get(a.requestPath()); request != nil {
 		ops = append(ops, state.DeleteOp(request))
 	}
-	if err := s.propose(ctx, a, ops); err != nil {
-		return fmt.Errorf("use up a join token: %w", err)
-	}
-	return nil
+	return admission{ops: ops}
 }
 
 // useSharedToken asks for the approval of a site that has a shared token.
-func (s *Server) useSharedToken(ctx context.Context, set *state.Set, a *applicant, hash string) error {
+func useSharedToken(set *state.Set, a *applicant, hash string) (admission, error) {
 	id := access.SharedTokenID(hash)
 	token := set.SharedToken(id)
 	if token == nil || token.Hash != hash {
-		return refusef(codes.Unauthenticated, "the join token is not known: it is old, or it was revoked, or its cluster was deleted: make a new one")
+		return admission{}, refusef(codes.Unauthenticated, "the join token is not known: it is old, or it was revoked, or its cluster was deleted: make a new one")
 	}
 	if !a.now.Before(token.ExpiresAt) && set.JoinRequest(a.requestPath(), a.now) == nil {
-		return refusef(codes.Unauthenticated, "the shared token expired at %s: make a new one", token.ExpiresAt.Format(time.RFC3339))
+		return admission{}, refusef(codes.Unauthenticated, "the shared token expired at %s: make a new one", token.ExpiresAt.Format(time.RFC3339))
 	}
 	if err := token.Cluster(a.cluster.Name()).Validate(); err != nil {
-		return refusef(codes.InvalidArgument, "choose another name for the cluster: %v", err)
+		return admission{}, refusef(codes.InvalidArgument, "choose another name for the cluster: %v", err)
 	}
-	return s.requestApproval(ctx, set, a, "the join token is shared by many sites", id)
+	return requestApproval(set, a, "the join token is shared by many sites", id)
 }

@@ -16,27 +16,27 @@ import (
 // Renew exchanges a certificate for a new one. One that has expired or was revoked needs an
 // admin's approval.
 func (s *Server) Renew(ctx context.Context, r *agentpb.RenewRequest) (*agentpb.Credentials, error) {
-	return s.answer(ctx, "renew", r.CertificateRequest, func(set *state.Set, a *applicant) error {
+	return s.answer(ctx, "renew", r.CertificateRequest, func(set *state.Set, a *applicant) (admission, error) {
 		authority, err := s.authority(set)
 		if err != nil {
-			return err
+			return admission{}, err
 		}
 		agent, err := identify(authority, r, a.now)
 		if err != nil {
-			return err
+			return admission{}, err
 		}
 		a.cluster, a.validSince = agent.EdgeCluster(), agent.IssuedAt()
 		switch {
 		case set.Get(a.cluster) == nil:
-			return refusef(codes.Unauthenticated, "%v", access.ErrRevoked)
+			return admission{}, refusef(codes.Unauthenticated, "%v", access.ErrRevoked)
 		case a.isAdmitted(set):
-			return nil
+			return admission{}, nil
 		case agent.IsRevoked(set, authority):
-			return s.requestApproval(ctx, set, a, "the agent's certificate was revoked", "")
+			return requestApproval(set, a, "the agent's certificate was revoked", "")
 		case !a.now.Before(agent.ExpiresAt):
-			return s.requestApproval(ctx, set, a, "the agent's certificate expired at "+agent.ExpiresAt.UTC().Format(time.RFC3339), "")
+			return requestApproval(set, a, "the agent's certificate expired at "+agent.ExpiresAt.UTC().Format(time.RFC3339), "")
 		}
-		return nil
+		return admission{}, nil
 	})
 }
 

@@ -18,14 +18,14 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/agentpb"
-	"github.com/meshwright/meshwright/internal/conflict"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
 // Store is the replicated store.
 type Store interface {
 	Set() *state.Set
-	Propose(context.Context, state.Command) (state.Result, error)
+	state.Updater
 	// Barrier waits until Set has everything that was committed before the call.
 	Barrier(context.Context) error
 }
@@ -46,7 +46,6 @@ type Server struct {
 	config      Config
 	enrollments *prometheus.CounterVec
 	refusals    *lru.Cache[string, *rate.Limiter] // by the address of the peer
-	creating    chan struct{}                     // is full while a join request is stored
 }
 
 // A peer may be refused this often at once, and then once in each interval. An agent that is
@@ -70,7 +69,7 @@ func New(config Config) *Server {
 		panic(err) // the size is positive
 	}
 	s := &Server{
-		config: config, refusals: refusals, creating: make(chan struct{}, 1),
+		config: config, refusals: refusals,
 		enrollments: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "meshwright_agent_enrollments_total",
 			Help: "Requests of agents for certificates, by request (join, renew) and result: issued, waiting for approval, refused, limited if the peer was refused too often, failed if it may try again.",
@@ -85,9 +84,14 @@ func New(config Config) *Server {
 	return s
 }
 
-// admitFunc finds the cluster of an agent, and returns an error unless the agent may have a
-// certificate. Its writes must be conditional on the Set.
-type admitFunc func(*state.Set, *applicant) error
+// admitFunc finds the cluster of an agent, and decides on its request. An error refuses the agent, and stores nothing.
+type admitFunc func(*state.Set, *applicant) (admission, error)
+
+// An admission is the decision on an agent's request.
+type admission struct {
+	ops     []intent.Op             // must be stored before the agent gets its answer
+	request *intent.JoinRequestSpec // if set, the agent gets no certificate until an admin approves
+}
 
 // answer answers one request, and counts and logs the result.
 func (s *Server) answer(ctx context.Context, request string, certificateRequest []byte, admit admitFunc) (*agentpb.Credentials, error) {
@@ -131,20 +135,29 @@ func (s *Server) admitAndIssue(ctx context.Context, address string, certificateR
 		return nil, err
 	}
 	var checked *state.Set
-	err = conflict.Retry(s.config.Store, func(set *state.Set) error {
+	var decided admission
+	_, err = s.config.Store.Update(ctx, state.TenantPriority, func(set *state.Set) (_ *state.Outcome, err error) {
 		checked, a.address, a.now = set, address, s.config.Now().UTC().Truncate(time.Millisecond)
-		return admit(set, a)
+		if decided, err = admit(set, a); err != nil || len(decided.ops) == 0 {
+			return nil, err
+		}
+		d, err := rules.Decide(set, rules.Command{Kind: rules.Transact, At: a.now, By: access.AgentName(a.cluster), Ops: decided.ops})
+		if err != nil {
+			return nil, err
+		}
+		return d.Outcome, nil
 	})
 	if err != nil {
 		return nil, err
 	}
-	return s.issue(checked, a)
-}
 
-// propose writes in the name of an agent.
-func (s *Server) propose(ctx context.Context, a *applicant, ops []intent.Op) error {
-	_, err := s.config.Store.Propose(ctx, state.Command{Kind: state.Transact, At: a.now, By: access.AgentName(a.cluster), Ops: ops})
-	return err
+	if request := decided.request; request != nil {
+		if len(decided.ops) > 0 {
+			s.config.Logger.WarnContext(ctx, "an agent waits for approval", "cluster", a.cluster.ClusterName(), "key", a.fingerprint, "peer", a.address, "reason", request.Reason)
+		}
+		return nil, refusef(codes.FailedPrecondition, "%s: the agent waits for `meshwright cluster approve %s %s`", request.Reason, a.cluster.ClusterName(), a.fingerprint)
+	}
+	return s.issue(checked, a)
 }
 
 // refusalsOf returns the limit of refusals for the host of an address.

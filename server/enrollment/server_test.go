@@ -26,7 +26,7 @@ import (
 	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/metricstest"
-	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/raftstore"
 	"github.com/meshwright/meshwright/server/enrollment"
 )
@@ -71,7 +71,7 @@ func newHub(t *testing.T) *hub {
 
 func (h *hub) apply(ops ...intent.Op) {
 	h.t.Helper()
-	if _, err := h.store.Propose(h.t.Context(), state.Command{Kind: state.Transact, At: h.now, Ops: ops}); err != nil {
+	if _, err := rules.Commit(h.t.Context(), h.store, rules.Command{Kind: rules.Transact, At: h.now, Ops: ops}); err != nil {
 		h.t.Fatal(err)
 	}
 }

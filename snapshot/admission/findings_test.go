@@ -12,7 +12,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/fleettest"
-	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/snapshot/check/analysis"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -130,7 +130,7 @@ func TestRelatedUnitsAreEnough(t *testing.T) {
 			r := &op.Object.Spec.(*intent.IstioResourceSpec).Resource
 			r.Kind = rapid.SampledFrom(slices.Sorted(maps.Keys(specs))).Draw(rt, "kind")
 			r.Spec = fmt.Appendf(nil, specs[r.Kind], hosts.Draw(rt, "host"), hosts.Draw(rt, "other"))
-			next, _, err := set.Apply(state.Command{Kind: state.Transact, Ops: []intent.Op{op}})
+			next, _, err := rules.Apply(set, rules.Command{Kind: rules.Transact, Ops: []intent.Op{op}})
 			if err != nil {
 				continue // the host is taken
 			}

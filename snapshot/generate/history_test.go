@@ -11,6 +11,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -50,7 +51,7 @@ func editAtRandom(store *fleettest.MemoryStore, writes []intent.Op, roll fleette
 		if all := slices.Collect(store.Set().List(kinds[roll("kind", len(kinds))], "")); len(all) > 0 && roll("delete", 3) == 0 {
 			op = fleettest.RemoveOp(all[roll("object", len(all))].Path)
 		}
-		next, _, err := store.Set().Apply(state.Command{Kind: state.Transact, Ops: []intent.Op{op}})
+		next, _, err := rules.Apply(store.Set(), rules.Command{Kind: rules.Transact, Ops: []intent.Op{op}})
 		if err == nil && !needsCleanup(next) {
 			_ = store.Apply(op)
 		}

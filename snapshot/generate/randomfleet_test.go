@@ -12,6 +12,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
@@ -114,7 +115,7 @@ func checkDeletedInbound(t *testing.T, d *fleettest.FleetBuilder) int {
 		if len(set.InboundsOfService(in)) == 1 || set.ListsAddresses(in) {
 			continue
 		}
-		after, _, err := set.Apply(state.Command{Kind: state.Transact, Ops: []intent.Op{fleettest.RemoveOp(in.Path)}})
+		after, _, err := rules.Apply(set, rules.Command{Kind: rules.Transact, Ops: []intent.Op{fleettest.RemoveOp(in.Path)}})
 		if err != nil {
 			continue // a routing rule mirrors calls to it
 		}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/generate"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -85,7 +86,7 @@ func withTwins(t testing.TB, set *state.Set) *state.Set {
 				}
 			}
 		}
-		set, _, _ = set.Apply(state.Command{Kind: state.Transact, Ops: []intent.Op{fleettest.PutOp(t, group.Path, spec)}})
+		set, _, _ = rules.Apply(set, rules.Command{Kind: rules.Transact, Ops: []intent.Op{fleettest.PutOp(t, group.Path, spec)}})
 	}
 	return set
 }

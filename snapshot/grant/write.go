@@ -178,3 +178,19 @@ func (p *project) checkUnit(unit *intent.Object) (faults []string) {
 	}
 	return faults
 }
+
+// GrantingProjects returns the projects whose grants decide whether a tenant may write the objects of
+// some operations, each once.
+func GrantingProjects(ops []intent.Op) (out []intent.Path) {
+	for _, op := range ops {
+		if op.Object == nil || op.Path.Project() == "" {
+			continue
+		}
+		out = append(out, op.Path.Project())
+		if client, ok := op.Object.Spec.(*intent.ClientSpec); ok && client.Group != nil {
+			out = append(out, client.Group.Path().Project())
+		}
+	}
+	slices.Sort(out)
+	return slices.Compact(out)
+}

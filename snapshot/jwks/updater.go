@@ -11,6 +11,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/backoff"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -27,7 +28,7 @@ type Store interface {
 	// Changed is closed at the next change of Set.
 	Changed() <-chan struct{}
 	// Propose returns the result of a command once it is committed and applied.
-	Propose(context.Context, state.Command) (state.Result, error)
+	state.Updater
 }
 
 // Config configures an Updater.
@@ -144,7 +145,7 @@ func (u *Updater) store(ctx context.Context, uri string, old *intent.Object, key
 
 // write commits an operation, and reports whether that has succeeded.
 func (u *Updater) write(ctx context.Context, op intent.Op) bool {
-	_, err := u.config.Store.Propose(ctx, state.Command{Kind: state.Transact, At: time.Now(), Ops: []intent.Op{op}})
+	_, err := rules.Commit(ctx, u.config.Store, rules.Command{Kind: rules.Transact, At: time.Now(), Ops: []intent.Op{op}})
 	if err != nil && ctx.Err() == nil {
 		u.config.Logger.Warn("the keys of an issuer can't be stored yet", "key_set", op.Path.Name(), "error", err.Error())
 	}

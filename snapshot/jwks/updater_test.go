@@ -1,7 +1,6 @@
 package jwks
 
 import (
-	"context"
 	"fmt"
 	"log/slog"
 	"net/http"
@@ -17,22 +16,16 @@ import (
 	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/fleettest"
-	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/testing/background"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/snapshot/affected"
 )
 
-type memoryStore struct{ *fleettest.MemoryStore }
-
-func (m memoryStore) Propose(_ context.Context, c state.Command) (state.Result, error) {
-	return state.Result{}, m.Run(c)
-}
-
 // startUpdater runs an updater on a store with two services until the test ends.
 func startUpdater(t *testing.T) *fleettest.MemoryStore {
 	m := fleettest.Fleet(t, 2)
-	u := New(Config{Store: memoryStore{m}, Logger: slog.New(slog.DiscardHandler), RefreshInterval: 10 * time.Millisecond, Networks: loopback})
+	u := New(Config{Store: m, Logger: slog.New(slog.DiscardHandler), RefreshInterval: 10 * time.Millisecond, Networks: loopback})
 	var running sync.WaitGroup
 	running.Go(func() {
 		if err := u.Run(t.Context()); err != nil {
@@ -89,8 +82,8 @@ func TestUpdater(t *testing.T) {
 
 func TestKeysOfRollout(t *testing.T) {
 	m, uri := startUpdater(t), accesstest.NewIssuer(t).URL+"/keys"
-	rollout := &state.RolloutPlan{Steps: []waves.Step{{Clusters: []string{fleettest.ClusterPath(0).ClusterName()}}}}
-	if err := m.Run(state.Command{Kind: state.Transact, At: fleettest.Epoch, Ops: []intent.Op{acceptTokens(t, uri)}, Rollout: rollout}); err != nil {
+	rollout := &rules.RolloutPlan{Steps: []waves.Step{{Clusters: []string{fleettest.ClusterPath(0).ClusterName()}}}}
+	if err := m.Run(rules.Command{Kind: rules.Transact, At: fleettest.Epoch, Ops: []intent.Op{acceptTokens(t, uri)}, Rollout: rollout}); err != nil {
 		t.Fatal(err)
 	}
 	wait.True(t, "the first wave has the keys", func() bool { return m.Set().ForCluster(fleettest.ClusterPath(0)).KeySet(uri).JWKS != "" })
@@ -108,7 +101,7 @@ func TestSlowServerDelaysOnlyItsProject(t *testing.T) {
 	}))
 	t.Cleanup(slow.Close)
 	m := fleettest.Fleet(t, 2)
-	u := New(Config{Store: memoryStore{m}, Logger: slog.New(slog.DiscardHandler), RefreshInterval: time.Hour, Networks: loopback})
+	u := New(Config{Store: m, Logger: slog.New(slog.DiscardHandler), RefreshInterval: time.Hour, Networks: loopback})
 	u.client.Timeout = 0
 	background.Run(t, u.Run)
 	var uris []string

@@ -30,7 +30,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// maxAnswer is the size of the largest answer in bytes. The store takes no larger one.
+// maxAnswer is the size of the largest answer in bytes.
 const maxAnswer = 1 << 20
 
 // maxReconnectAfter bounds the time between two attempts to reach a generator. They cost

@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -13,6 +12,7 @@ import (
 	"github.com/meshwright/meshwright/api/generatorpb"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/manifest"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -87,11 +87,7 @@ func (w *worker) store(ctx context.Context, set *state.Set, result *intent.Objec
 			op.Method, op.Object = intent.Delete, nil
 		}
 	}
-	_, err := w.config.Store.Propose(ctx, state.Command{Kind: state.Transact, At: time.Now(), Ops: []intent.Op{op}})
-	switch {
-	case errors.Is(err, intent.ErrTooLarge):
-		return fmt.Errorf("its answer is too large: the store takes at most %d bytes", maxAnswer)
-	case err != nil:
+	if _, err := rules.Commit(ctx, w.config.Store, rules.Command{Kind: rules.Transact, At: time.Now(), Ops: []intent.Op{op}}); err != nil {
 		return &storeError{err}
 	}
 	return nil

@@ -25,7 +25,7 @@ type Store interface {
 	// are no longer all known.
 	Since(intent.Revision) ([]state.Transaction, bool)
 	// Propose returns the result of a command once it is committed and applied.
-	Propose(context.Context, state.Command) (state.Result, error)
+	state.Updater
 	// IsLeader reports whether this node leads the store.
 	IsLeader() bool
 }

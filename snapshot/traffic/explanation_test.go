@@ -14,6 +14,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent/routing"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
@@ -126,7 +127,7 @@ func TestSuggestionsRevokeNothing(t *testing.T) {
 					o.Normalize()
 					ops = append(ops, intent.Op{Method: intent.Create, Path: o.Path, Object: o})
 				}
-				next, result, err := set.Apply(state.Command{Kind: state.Transact, At: fleettest.Epoch.AddDate(1, 0, 0), Ops: ops})
+				next, result, err := rules.Apply(set, rules.Command{Kind: rules.Transact, At: fleettest.Epoch.AddDate(1, 0, 0), Ops: ops})
 				if err != nil {
 					t.Fatalf("%s: %+v: %v", name, q, err)
 				}

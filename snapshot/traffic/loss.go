@@ -34,7 +34,9 @@ func Losses(ctx context.Context, old, next *state.Set, changes []state.Change, c
 	found := &losses{canSee: canSee, clusters: map[loss][]intent.Path{}}
 	found.add(ctx, old, next, changes, func(intent.Path) bool { return true })
 	for _, o := range old.ActiveRollouts() {
-		found.addRollout(ctx, old, next, changes, o)
+		if old.MayDependOn(o) || !slices.Contains(next.ActiveRollouts(), o) {
+			found.addRollout(ctx, old, next, changes, o)
+		}
 	}
 	if err := ctx.Err(); err != nil {
 		return nil, err
@@ -83,13 +85,7 @@ func (l *losses) addRollout(ctx context.Context, old, next *state.Set, changes [
 		}
 	}
 	old = old.WithRollout(o)
-	var paths []intent.Path
-	if old.PatchOf(o.Path) != next.PatchOf(o.Path) {
-		paths = slices.Concat(old.StagedPaths()[o.Path], next.StagedPaths()[o.Path])
-	}
-	for _, c := range changes {
-		paths = append(paths, c.Path)
-	}
+	paths := append(old.RolloutPathsApart(next), state.ChangedPaths(changes)...)
 	l.add(ctx, old, next, old.ChangesTo(next, paths), counts)
 }
 

@@ -13,6 +13,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/generate"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -225,7 +226,7 @@ func BenchmarkLosses(b *testing.B) {
 		"namespace":      chainGroup(b, old, func(s *intent.GroupSpec) { s.Namespace = "shpo" }),
 	} {
 		b.Run(name, func(b *testing.B) {
-			next, result, err := old.Apply(state.Command{Kind: state.Transact, Ops: []intent.Op{op}})
+			next, result, err := rules.Apply(old, rules.Command{Kind: rules.Transact, Ops: []intent.Op{op}})
 			if err != nil {
 				b.Fatal(err)
 			}
@@ -249,16 +250,18 @@ func TestUnconfirmedWritesOpenNothing(t *testing.T) {
 		sets := []*state.Set{store.Set()}
 		for range 12 {
 			old, basis := store.Set(), sets[max(0, len(sets)-rapid.SampledFrom([]int{1, 1, 2, 3}).Draw(rt, "age"))]
-			command := state.Command{Kind: state.Transact, At: fleettest.Epoch, Ops: rapid.SliceOfN(rapid.Custom(func(rt *rapid.T) intent.Op { return randomWrite(t, rt) }), 1, 2).Draw(rt, "write")}
-			next, result, err := basis.Apply(command)
+			command := rules.Command{Kind: rules.Transact, At: fleettest.Epoch, Ops: rapid.SliceOfN(rapid.Custom(func(rt *rapid.T) intent.Op { return randomWrite(t, rt) }), 1, 2).Draw(rt, "write")}
+			var losses []string
+			lagging := state.NewWriter(&fleettest.LaggingLog{Log: store, Stale: basis})
+			_, err := lagging.Update(t.Context(), state.NormalPriority, func(set *state.Set) (*state.Outcome, error) {
+				d, err := rules.Decide(set, command)
+				if err != nil {
+					return nil, err
+				}
+				losses = must(Losses(t.Context(), set, d.Next, d.Changes, nil))
+				return d.Outcome, nil
+			})
 			if err != nil {
-				continue
-			}
-			losses := must(Losses(t.Context(), basis, next, result.Changes, nil))
-			if len(losses) == 0 {
-				command.Basis = new(basis.Revision())
-			}
-			if store.Run(command) != nil {
 				continue
 			}
 			sets = append(sets, store.Set())

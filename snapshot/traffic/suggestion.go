@@ -9,6 +9,7 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/grant"
 )
@@ -62,14 +63,14 @@ func (in *inquiry) createInCopy(objects []*intent.Object) (*state.Set, []state.C
 		}
 		ops = append(ops, intent.Op{Method: intent.Create, Path: o.Path, Object: o})
 	}
-	if len(ops) == 0 || len(in.Set.Overlaps(ops)) > 0 {
+	if len(ops) == 0 || len(rules.Overlaps(in.Set, ops)) > 0 {
 		return nil, nil
 	}
 	// The store's refusal of a host would tell a tenant that another project has it.
 	if ops[len(ops)-1].Path.Kind() == intent.KindOutbound && !in.CanSee("", unreadable) && grant.CheckOperations(in.Set, ops) != nil {
 		return nil, nil
 	}
-	next, result, err := in.Set.Apply(state.Command{Kind: state.Transact, Ops: ops})
+	next, result, err := rules.Apply(in.Set, rules.Command{Kind: rules.Transact, Ops: ops})
 	if err != nil {
 		return nil, nil
 	}

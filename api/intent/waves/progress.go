@@ -124,6 +124,26 @@ func (p Progress) After(e Event, s *Strategy) (Progress, error) {
 	return p, nil
 }
 
+// Committed returns the progress with the revision and the time of a commit. They replace the provisional
+// revision and the time of the events that were added before the commit.
+func (p Progress) Committed(provisional, revision uint64, at time.Time) Progress {
+	p.Steps, p.Events = slices.Clone(p.Steps), slices.Clone(p.Events)
+	for i, step := range p.Steps {
+		if step.StartRevision == provisional {
+			p.Steps[i].StartRevision = revision
+		}
+		if step.RollbackRevision == provisional {
+			p.Steps[i].RollbackRevision = revision
+		}
+	}
+	for i, e := range p.Events {
+		if e.Revision == provisional {
+			p.Events[i].Revision, p.Events[i].At, p.Since = revision, at, at
+		}
+	}
+	return p
+}
+
 func (p *Progress) promote(revision uint64, s *Strategy) {
 	switch {
 	case p.Phase == RollingBack && p.Reached == 0:

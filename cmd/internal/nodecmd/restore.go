@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"net/url"
 	"os"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -17,10 +16,12 @@ import (
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
-const restoreLong = `Replace everything that is stored by the content of a backup. It happens on all members at once, and only after the
-server has read the whole backup and verified it. Changes that were made after the backup are lost, but remain in the
-history of each object. Agents and installers that have received them keep them, until you write them again or run
-` + "`meshwright cluster accept`" + `. An istiod without an agent loses them at once.
+const restoreLong = `Restore the clusters and intents of a backup. The server reads and verifies the whole backup, and then commits
+one write. If this would undo later changes, the command lists them, and requires --confirm. They remain in the history.
+
+On the store that the backup is from, a restore is an ordinary write, which all clusters receive. Role bindings, projects,
+quarantines and revoked credentials stay as they are. On a new store, the backup also provides role bindings and projects.
+Agents and installers that have later changes then keep them, until you write them again or run ` + "`meshwright cluster accept`" + `.
 
 --store must name the store to replace, so that the wrong one is not overwritten. Without it, the command prints the
 id of the server's store.`
@@ -115,14 +116,8 @@ func printRestored(w io.Writer, body []byte, dryRun bool) error {
 	}
 	_, err := fmt.Fprintf(w, "%s revision %d of store %s as revision %d: %d objects created, %d replaced, %d deleted\n",
 		verb, result.Backup.Revision, result.Backup.Store, result.Revision, result.Created, result.Replaced, result.Deleted)
-	if len(result.Held) > 0 {
-		fmt.Fprintf(w, "ahead of the backup, and held: %s\n", strings.Join(result.Held, ", "))
-	}
-	if len(result.Reverted) > 0 {
-		fmt.Fprintf(w, "ahead of the backup, and reverted at once for lack of an agent: %s\n", strings.Join(result.Reverted, ", "))
-	}
-	if result.Created+result.Replaced+result.Deleted > 0 {
-		fmt.Fprintln(w, "An agent that has later changes keeps them, and gets no updates, until you write them again or run `meshwright cluster accept`.")
+	for _, warning := range result.Warnings {
+		fmt.Fprintln(w, "warning: "+warning)
 	}
 	cli.PrintLosses(w, result.NeedsConfirmation)
 	return err

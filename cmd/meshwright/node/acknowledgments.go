@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/raftstore"
 )
 
@@ -50,8 +50,8 @@ func (n *Node) writeAcknowledgments(ctx context.Context) {
 	pending = n.delivery.Verify(n.store.Set(), pending...)
 	for len(pending) > 0 {
 		batch := nextBatch(pending)
-		command := state.Command{Kind: state.Acknowledge, At: time.Now(), Acknowledgments: batch}
-		if _, err := n.store.Propose(ctx, command); err != nil {
+		command := rules.Command{Kind: rules.Acknowledge, At: time.Now(), Acknowledgments: batch}
+		if _, err := rules.Commit(ctx, n.store, command); err != nil {
 			n.tracker.ReturnAcknowledgments(pending)
 			if ctx.Err() == nil {
 				n.log.Warn("storing acknowledgments failed, the node will try again", "error", err.Error())

@@ -14,6 +14,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/metricstest"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/raftstore"
 )
@@ -110,7 +111,7 @@ func BenchmarkRestore(b *testing.B) {
 				}
 				before := metricstest.CPUTime(b)
 				b.StartTimer()
-				if _, err := store.Restore(b.Context(), backup, "", nil); err != nil {
+				if _, err := rules.Commit(b.Context(), store, rules.Command{Kind: rules.Restore, At: time.Now(), Backup: backup}); err != nil {
 					b.Fatal(err)
 				}
 				b.StopTimer()
@@ -139,7 +140,7 @@ func measureSlowestWrite(b *testing.B, store *raftstore.Store) (stop func() time
 		var longest time.Duration
 		for i := 0; ctx.Err() == nil; i++ {
 			start := time.Now()
-			_, err := store.Propose(context.Background(), state.Command{Kind: state.Transact, Ops: []intent.Op{{
+			_, err := rules.Commit(context.Background(), store, rules.Command{Kind: rules.Transact, Ops: []intent.Op{{
 				Method: intent.Create, Path: intent.ClusterPath("others", fmt.Sprint("edge-", i)),
 				Object: &intent.Object{Metadata: intent.Metadata{Name: fmt.Sprint("edge-", i)}, Spec: &intent.ClusterSpec{}},
 			}}})
@@ -179,7 +180,7 @@ func openReadyStore(b *testing.B, c Config, rc raftstore.Config) *raftstore.Stor
 // fillStore restores a made-up backup with n intents, and waits for a snapshot of it.
 func fillStore(b *testing.B, c Config, n int) {
 	store := openReadyStore(b, c, raftstore.DefaultConfig())
-	if _, err := store.Restore(b.Context(), newIntentSet(b, n), "", nil); err != nil {
+	if _, err := rules.Commit(b.Context(), store, rules.Command{Kind: rules.Restore, At: time.Now(), Backup: newIntentSet(b, n)}); err != nil {
 		b.Fatal(err)
 	}
 	if err := store.Close(); err != nil {

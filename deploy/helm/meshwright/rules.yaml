@@ -45,6 +45,13 @@ groups:
           summary: "The nodes belong to different stores."
           description: "Callers and clusters get different data, depending on the node that they reach."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#another-store-answers
+      - alert: MeshwrightMembersDiverged
+        expr: max without (instance, pod) (meshwright_raftstore_diverged_members) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "Members have different data after applying the same log."
+          description: "Callers and clusters get different data, depending on the node that they reach."
+          runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#members-have-diverged
       - alert: MeshwrightStoreReplaced
         expr: max without (instance, pod) (meshwright_xds_successor_reported) > 0
         for: 1m

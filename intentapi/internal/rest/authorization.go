@@ -53,11 +53,6 @@ func (r *Request) needsStoredRole() bool {
 	return !r.Route.Public && r.Caller.Authorization(r.routeRequirement()) != nil
 }
 
-// Authorization returns the roles that the store checks again when it applies a write of the caller.
-func (r *Request) Authorization() *state.Authorization {
-	return r.Caller.Authorization(r.required...)
-}
-
 // AuthorizeLatest is like Authorize, but for a write that is not a command: the store
 // does not check the roles of its author, so this node first gets the latest ones.
 func (r *Request) AuthorizeLatest() error {

@@ -1,7 +1,6 @@
 package rest
 
 import (
-	"errors"
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -10,9 +9,6 @@ import (
 // A viewer may send the dry run of each write that an editor of its project may send. The dry run is judged
 // as that of a tenant, because a viewer never has [intent.EditAllProjects]. Both roles read the same objects,
 // so an answer that hides enough from an editor hides enough from a viewer.
-
-// errDryRun is the failure of a handler that takes dryRun, and writes in spite of it.
-var errDryRun = errors.New("the handler has proposed a command in a dry run")
 
 // IsDryRun reports whether the request has dryRun=true, and its route takes that parameter.
 func (r *Request) IsDryRun() bool {

@@ -10,7 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/problem"
-	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/rules"
 )
 
 // Path returns the path of the object in the request's URL.
@@ -105,8 +105,8 @@ func (r *Request) IdempotencyKey() (string, error) {
 		return "", nil
 	}
 	key := given[0]
-	if key == "" || len(key) > state.MaxIdempotencyKeyBytes || strings.IndexFunc(key, func(c rune) bool { return c <= ' ' || c > '~' }) >= 0 {
-		return "", problem.New(http.StatusBadRequest, "Idempotency-Key: must be 1 to "+strconv.Itoa(state.MaxIdempotencyKeyBytes)+" visible ASCII characters without spaces")
+	if key == "" || len(key) > rules.MaxIdempotencyKeyBytes || strings.IndexFunc(key, func(c rune) bool { return c <= ' ' || c > '~' }) >= 0 {
+		return "", problem.New(http.StatusBadRequest, "Idempotency-Key: must be 1 to "+strconv.Itoa(rules.MaxIdempotencyKeyBytes)+" visible ASCII characters without spaces")
 	}
 	return key, nil
 }

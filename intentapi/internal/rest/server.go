@@ -18,18 +18,14 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/intentapi/openapi"
+	"github.com/meshwright/meshwright/intentapi/pipeline"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
 // Store is the replicated store.
 type Store interface {
-	// Set returns this node's current Set.
-	Set() *state.Set
-	// Propose returns the result of a command once it is committed, and applied on
-	// this node. An *[intent.Error] says that the command was refused, and an error
-	// that wraps one of package intent describes its outcome. After any
-	// other error the outcome is unknown.
-	Propose(context.Context, state.Command) (state.Result, error)
+	pipeline.Store
+
 	// Barrier waits until this node has everything that was committed before the
 	// call.
 	Barrier(context.Context) error

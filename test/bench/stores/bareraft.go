@@ -16,6 +16,7 @@ import (
 	"go.etcd.io/bbolt"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -31,9 +32,13 @@ func startBareRaft(dir string, nodes int) (_ store, err error) {
 	b := &bareRaft{}
 	o := &intent.Object{Metadata: intent.Metadata{Name: "edge-1000000"}, Spec: &intent.ClusterSpec{Network: "n1000000"}}
 	o.Normalize()
-	b.entry, err = state.Command{Kind: state.Transact, At: time.Now().UTC(), Ops: []intent.Op{
+	decided, err := rules.Decide(state.NewSet(), rules.Command{Kind: rules.Transact, At: time.Now().UTC(), Ops: []intent.Op{
 		{Method: intent.Create, Path: intent.ClusterPath("acme", "edge-1000000"), Object: o},
-	}}.Encode(state.NewestFormat)
+	}})
+	if err != nil {
+		return nil, err
+	}
+	b.entry, err = decided.Outcome.Encode(state.NewestFormat)
 	if err != nil {
 		return nil, err
 	}

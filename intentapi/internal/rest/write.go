@@ -1,0 +1,38 @@
+package rest
+
+import (
+	"errors"
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/intentapi/pipeline"
+)
+
+// Submit sends a write of the caller through a pipeline, and records it for the audit log.
+func (r *Request) Submit(p *pipeline.Pipeline, operations pipeline.Operations, options pipeline.Options) (*pipeline.Result, error) {
+	options.DryRun = r.IsDryRun() // whatever the handler says, because the caller may be a viewer
+	caller := pipeline.Caller{Identity: r.Caller, Required: r.required, Tenant: r.tenant, CanRead: r.CanRead, CanSee: r.CanSee}
+	result, err := p.Submit(r.Context, caller, operations, options)
+	if err == nil && !options.DryRun || errors.Is(err, intent.ErrUnknownOutcome) {
+		r.hasWritten, r.written, r.writtenRevision = true, result.Command.Ops, result.Revision
+	}
+	return result, err
+}
+
+// RecordOutcome keeps an action that bypasses the pipeline for the audit log, and returns its
+// error. An error that does not say that nothing was changed becomes
+// [intent.ErrUnknownOutcome].
+func (r *Request) RecordOutcome(revision intent.Revision, err error) error {
+	if _, ok := errors.AsType[*intent.Error](err); ok || errors.Is(err, intent.ErrUnavailable) {
+		return err
+	}
+	r.hasWritten, r.writtenRevision = true, revision
+	if err != nil {
+		r.writtenRevision = 0
+		err = errors.Join(intent.ErrUnknownOutcome, err)
+	}
+	return err
+}
+
+// CommandTime returns the current time, as precisely as the store keeps it.
+func (r *Request) CommandTime() time.Time { return r.server.Now().UTC().Truncate(time.Millisecond) }

@@ -1,0 +1,98 @@
+package pipeline
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"reflect"
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/clusters/rollout"
+	"github.com/meshwright/meshwright/internal/rules"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/grant"
+)
+
+// preferMissingGrant returns the error for a command that the rules have rejected. Their reason could reveal the
+// hosts and groups of other projects, so a tenant's missing grant takes precedence.
+func (w *write) preferMissingGrant(err error) error {
+	rejection, ok := errors.AsType[*intent.Error](err)
+	if !ok || !w.command.Confined || rejection.Kind == intent.Precondition || rejection.Kind == intent.Forbidden {
+		return err
+	}
+	return cmp.Or(grant.CheckOperations(w.set, w.command.Ops), err)
+}
+
+// checkIntentGrants rejects a tenant's intents that need more than their project is granted.
+func checkIntentGrants(_ context.Context, w *write) error {
+	if !w.command.Confined {
+		return nil
+	}
+	return cmp.Or(grant.CheckIntents(w.diff.New, w.changingOps()), checkAmendedRollouts(w.diff.New, w.command.Ops, w.diff.Changes))
+}
+
+// checkAmendedRollouts checks the rest of each tenant's rollout that a write takes objects out of. The rest
+// may have fit only together with these, such as an intent with the move of its group. A deletion takes
+// out everything below its object too, so it needs no check.
+func checkAmendedRollouts(next *state.Set, ops []intent.Op, changes []state.Change) error {
+	if !slices.ContainsFunc(ops, func(op intent.Op) bool { return op.Object != nil }) {
+		return nil
+	}
+	for _, c := range changes {
+		if c.Path.Kind() != intent.KindRollout || c.Old == nil || c.New == nil {
+			continue
+		}
+		was, is := c.Old.Spec.(*intent.RolloutSpec), c.New.Spec.(*intent.RolloutSpec)
+		if !is.Confined || is.Progress.Phase.IsFinal() || reflect.DeepEqual(was.Ops, is.Ops) {
+			continue
+		}
+		if grant.CheckIntents(next.WithRollout(c.New), is.Ops) != nil { // its text could name objects of another project
+			return intent.Errorf(intent.Forbidden, "the write takes objects out of rollout %s, whose rest would then need more than its project is granted: abort the rollout first", c.Path.Name())
+		}
+	}
+	return nil
+}
+
+// checkObjectGrants rejects a tenant's intents whose generated objects exceed the grants.
+func checkObjectGrants(ctx context.Context, w *write) error {
+	if !w.command.Confined {
+		return nil
+	}
+	return grant.CheckObjects(ctx, w.diff.New, w.changingOps())
+}
+
+// checkRolloutGrants rejects a tenant's metric query that is not granted. It also rejects an action that would
+// continue a change which its author could no longer make, whoever requests the action.
+func checkRolloutGrants(ctx context.Context, w *write) error {
+	c := &w.command
+	switch {
+	case w.decision.Repeated:
+	case c.Confined && w.Strategy != nil && w.Strategy.Metric != nil:
+		return grant.CheckMetricQuery(w.set, c.Ops, w.Strategy.Metric.Query)
+	case c.Kind == rules.ControlRollout:
+		o := w.set.Get(c.Control.Rollout)
+		if !rollout.NeedsGrants(o.Spec.(*intent.RolloutSpec), c.Control.Action) {
+			return nil
+		}
+		if reason := rollout.LostGrant(ctx, w.set, o); reason != "" {
+			return intent.Errorf(intent.Conflict, "rollout %s can only be rolled back, because %s", o.Path.Name(), reason)
+		}
+	}
+	return nil
+}
+
+// changingOps returns the operations of a command, without the objects of those that change nothing. So a
+// tenant can apply a folder again after one of its intents has lost a grant.
+func (w *write) changingOps() []intent.Op {
+	if w.decision.Repeated {
+		return nil
+	}
+	ops := slices.Clone(w.command.Ops)
+	for i, effect := range w.decision.Effects {
+		if effect == intent.Unchanged {
+			ops[i].Object = nil
+		}
+	}
+	return ops
+}

@@ -1,0 +1,78 @@
+package pipeline
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/meshwright/meshwright/api/document"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/problem"
+	"github.com/meshwright/meshwright/internal/rules"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/diff"
+	"github.com/meshwright/meshwright/snapshot/traffic"
+)
+
+// Consent says which losses the author of a write accepts.
+type Consent struct {
+	ToAll bool
+
+	// IsImplied turns all losses into warnings. It is for requests that only delete objects which they name,
+	// and for EMCO's clients, which can't confirm.
+	IsImplied bool
+}
+
+// guardLosses rejects a write that removes protection or routes from a cluster, or that restores a backup over
+// newer objects, unless its author consents.
+func guardLosses(ctx context.Context, w *write) error {
+	isGuarded := w.command.Kind == rules.Transact || w.command.Kind == rules.Restore
+	if !isGuarded || w.Consent.ToAll {
+		return nil
+	}
+	losses, err := traffic.Losses(ctx, w.diff.Old, w.diff.New, w.diff.Changes, w.caller.CanSee)
+	if err != nil {
+		return err
+	}
+	if w.command.Kind == rules.Restore {
+		losses = append(undoneWrites(w.diff, w.command.Backup), losses...)
+	}
+
+	switch {
+	case len(losses) == 0:
+	case w.Consent.IsImplied:
+		w.warnings = append(w.warnings, losses...)
+	case w.DryRun:
+		w.losses = losses
+	default:
+		return problem.Unconfirmed(losses)
+	}
+	return nil
+}
+
+// maxUndoneWrites limits the objects that the guard names for a restore.
+const maxUndoneWrites = 50
+
+// undoneWrites returns a sentence for each object of a user that a restore deletes, reverts or brings back.
+// Objects that an unrelated store receives for the first time undo nothing.
+func undoneWrites(d *diff.Diff, backup *state.Set) (out []string) {
+	isRelated := d.Old.Timeline().IsRelated(backup.Timeline())
+	for _, c := range d.Changes {
+		switch {
+		case c.Path.Kind() == intent.KindRollout && state.IsActiveRollout(c.Old) && !state.IsActiveRollout(c.New):
+			out = append(out, "rollout "+c.Path.Name()+" would end")
+		case !slices.Contains(intent.Kinds, c.Path.Kind()):
+		case c.New == nil:
+			out = append(out, document.Name(c.Path)+" would be deleted")
+		case c.Old != nil:
+			out = append(out, document.Name(c.Path)+" would be reverted")
+		case isRelated:
+			out = append(out, document.Name(c.Path)+" would be created again")
+		}
+	}
+	slices.Sort(out)
+	if more := len(out) - maxUndoneWrites; more > 0 {
+		out = append(out[:maxUndoneWrites], fmt.Sprintf("%d more objects would change", more))
+	}
+	return out
+}

@@ -1,0 +1,100 @@
+// Package pipeline admits and commits the writes of users, like the admission chain of Kubernetes.
+// This file lists the stages of a write in order. See docs/design/write-path.md.
+package pipeline
+
+import (
+	"context"
+	"time"
+
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// stages run in order, against one Set, and any of them can reject the write. If a concurrent write
+// changes something that they have read, all of them run again.
+var stages = []func(context.Context, *write) error{
+	// Complete the operations.
+	pruneChildren,
+	leaveDeletionsToRollouts,
+
+	// Apply them to a copy of the state.
+	applyRules,
+	replaceRollouts,
+
+	// Check what the clusters would receive.
+	checkIntentGrants,
+	validateObjects,
+	checkObjectGrants,
+	checkRolloutGrants,
+
+	// Decide how the clusters receive it, and whether the author must confirm.
+	planRollout,
+	guardLosses,
+}
+
+// warners run once the write is committed, or at the end of a dry run. They can't reject it.
+var warners = []func(context.Context, *write) ([]string, error){
+	lintIntents,
+	warnOfSuccessor,
+	warnOfNewTimeline,
+	warnOfHeldClusters,
+	warnOfGrants,
+	warnOfUnencryptedKeys,
+	warnOfIgnoredFields,
+	warnOfAmendedRollouts,
+}
+
+// Submit decides a write and commits it, unless it is a dry run.
+//
+// If the write is rejected, the error is an [intent.Error], a [problem.Problem], or that of operations.
+// Other errors are those of [state.Writer.Update]. The result is never nil: with an error, only its
+// Command is set, as far as the write got.
+func (p *Pipeline) Submit(ctx context.Context, caller Caller, operations Operations, options Options) (*Result, error) {
+	w := &write{}
+	applied, err := p.Store.Update(ctx, caller.priority(p.Store.Set(), options), func(set *state.Set) (*state.Outcome, error) {
+		w = &write{Pipeline: p, Options: options, caller: caller, set: set}
+		if err := w.newCommand(operations); err != nil {
+			return nil, err
+		}
+		for _, stage := range stages {
+			if err := stage(ctx, w); err != nil {
+				return nil, w.hideOtherProjects(err)
+			}
+		}
+		if options.DryRun {
+			return nil, nil
+		}
+		return w.decision.Outcome, nil
+	})
+	if err != nil {
+		return &Result{Command: w.command}, err
+	}
+
+	result := w.result(applied)
+	for _, warn := range warners {
+		warnings, err := warn(ctx, w)
+		if err != nil { // the write stays committed
+			warnings = []string{"some warnings may be missing: " + err.Error()}
+		}
+		result.Warnings = append(result.Warnings, warnings...)
+	}
+	result.Warnings = append(result.Warnings, w.warnings...)
+	return result, nil
+}
+
+// A Pipeline submits writes to a store.
+type Pipeline struct {
+	Store Store
+	Now   func() time.Time
+
+	// HasSuccessor reports whether an agent has recently said that the store was replaced. It may be nil.
+	HasSuccessor func() bool
+
+	// WarnUnencryptedKeys is true if the store does not encrypt private keys on disk.
+	WarnUnencryptedKeys bool
+}
+
+// Store is the state that a Pipeline writes.
+type Store interface {
+	state.Updater
+	Set() *state.Set
+}

@@ -1,0 +1,219 @@
+package pipeline
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/waves"
+	"github.com/meshwright/meshwright/clusters/rollout"
+	"github.com/meshwright/meshwright/internal/rules"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/diff"
+)
+
+// leaveDeletionsToRollouts marks the deletions that an active rollout is carrying out, if the write
+// asks for a rollout itself: its author does not want them at once.
+func leaveDeletionsToRollouts(_ context.Context, w *write) error {
+	if w.Strategy == nil {
+		return nil
+	}
+	marked := slices.Clone(w.command.Ops)
+	for i := range marked {
+		marked[i].Prune = marked[i].Method == intent.Delete
+	}
+	for _, o := range rules.Overlaps(w.set, marked) {
+		for _, i := range o.Repeated {
+			w.command.Ops[i].Prune = marked[i].Prune
+		}
+	}
+	return nil
+}
+
+// replaceRollouts handles a write that asks for a rollout while other rollouts change the same objects or services.
+//
+// A write that only reverts their change or revokes access takes effect at once. Any other write replaces them, as a
+// new revision of a Deployment does.
+func replaceRollouts(ctx context.Context, w *write) error {
+	if w.Strategy == nil || w.decision.Repeated {
+		return nil
+	}
+	competing := w.competingRollouts()
+	if len(competing) == 0 {
+		return nil
+	}
+	if w.onlyRevokes() {
+		w.Strategy = nil
+		w.warnings = append(w.warnings, "the write only reverts a change or revokes access, so it does not wait for rollout "+competing[0].Path.Name())
+		return nil
+	}
+
+	for _, o := range competing {
+		if !w.supersede(o) {
+			return intent.Errorf(intent.Conflict, "rollout %s changes the same objects or services: wait for it to end, or abort it", o.Path.Name())
+		}
+	}
+	return applyRules(ctx, w)
+}
+
+// supersedeRepeatedRollouts makes a write that asks for a rollout replace the rollouts that it repeats, and reports
+// whether there are any. Such a write can build on objects that only these rollouts contain.
+func (w *write) supersedeRepeatedRollouts() bool {
+	if w.Strategy == nil || len(w.command.Supersedes) > 0 {
+		return false
+	}
+	for _, o := range rules.Overlaps(w.set, w.command.Ops) {
+		if len(o.Repeated) > 0 && o.Rollout.Spec.(*intent.RolloutSpec).Progress.Phase != waves.RollingBack {
+			w.supersede(o.Rollout)
+		}
+	}
+	return len(w.command.Supersedes) > 0
+}
+
+// supersede makes the write replace a rollout. It returns false unless the write describes all objects of the
+// rollout, so that nobody drops a change by accident, or a change that they may not write.
+func (w *write) supersede(o *intent.Object) bool {
+	own := intent.RolloutSpec{Ops: w.command.Ops}
+	if slices.ContainsFunc(o.Spec.(*intent.RolloutSpec).Ops, func(op intent.Op) bool { return !own.Writes(op.Path) }) {
+		return false
+	}
+	w.command.Supersedes = append(w.command.Supersedes, o.Path)
+	w.warnings = append(w.warnings, "the write replaces rollout "+o.Path.Name()+": its clusters lose its change until their wave is reached again")
+	return true
+}
+
+// competingRollouts returns the active rollouts whose objects the write overrides, or whose services it affects.
+func (w *write) competingRollouts() []*intent.Object {
+	projects := intent.ProjectsOf(intent.PathsOf(w.command.Ops))
+	competing := rollout.FindOverlapping(w.set, w.diff.Units(), projects, w.set.ActiveRollouts())
+	for _, o := range rules.Overlaps(w.set, w.command.Ops) {
+		if len(o.Overriding) > 0 && !slices.Contains(competing, o.Rollout) {
+			competing = append(competing, o.Rollout)
+		}
+	}
+	return slices.DeleteFunc(competing, func(o *intent.Object) bool { return slices.Contains(w.command.Supersedes, o.Path) })
+}
+
+// onlyRevokes reports whether the operations change no stored intent, except by deleting clients and ALLOW access points.
+func (w *write) onlyRevokes() bool {
+	for _, op := range w.command.Ops {
+		was, is := w.diff.Old.Get(op.Path), w.diff.New.Get(op.Path)
+		switch kind := op.Path.Kind(); {
+		case was == is:
+		case is != nil:
+			return false
+		case kind == intent.KindAccessPoint:
+			keepsClient := w.diff.New.Get(op.Path.Parent()) != nil
+			if keepsClient && was.Spec.(*intent.AccessPointSpec).Action != intent.Allow {
+				return false
+			}
+		case kind != intent.KindClient:
+			return false
+		}
+	}
+	return true
+}
+
+// planRollout turns the write into the start of a rollout, if it asks for one and changes any cluster's objects.
+func planRollout(ctx context.Context, w *write) error {
+	if w.Strategy == nil || w.decision.Repeated {
+		return nil
+	}
+	inWaves, err := w.diffInWaves()
+	if err != nil {
+		return err
+	}
+	steps, warnings, err := rollout.Plan(ctx, inWaves.Old, inWaves.New, inWaves.Changes, w.Strategy)
+	if err != nil {
+		return err
+	}
+	if len(steps) == 0 {
+		if len(rules.Overlaps(w.set, w.command.Ops)) > 0 {
+			return nil
+		}
+		if slices.ContainsFunc(w.diff.Changes, isSuperseded) {
+			return intent.Errorf(intent.Conflict, "another rollout changes the same objects: wait for it to end, or abort it")
+		}
+		if inWaves == w.diff {
+			w.warnings = append(w.warnings, "no cluster's objects change, so the write needs no rollout")
+		}
+		return nil
+	}
+
+	w.warnings = append(w.warnings, warnings...)
+	w.command.Rollout = &rules.RolloutPlan{Strategy: *w.Strategy, Steps: steps}
+	w.decision, err = rules.Decide(w.set, w.command)
+	return err
+}
+
+// diffInWaves returns the part of the write that a rollout can deliver, and warns of the rest.
+func (w *write) diffInWaves() (*diff.Diff, error) {
+	immediate := w.command
+	immediate.Ops = rules.ImmediateOps(w.command.Ops, w.decision.Effects)
+	if len(immediate.Ops) == 0 {
+		return w.diff, nil
+	}
+	first, err := rules.Decide(w.set, immediate)
+	if err != nil {
+		return nil, err
+	}
+	w.warnings = append(w.warnings, "the change to "+nameObjects(intent.PathsOf(immediate.Ops))+" can't be delivered in waves, and takes effect at once")
+
+	rest := slices.DeleteFunc(state.ChangedPaths(w.diff.Changes), func(p intent.Path) bool { return w.set.Get(p) != first.Next.Get(p) })
+	return diff.New(first.Next, w.diff.New, first.Next.ChangesTo(w.diff.New, rest)), nil
+}
+
+// nameObjects names the first of some objects, and counts the others.
+func nameObjects(paths []intent.Path) string {
+	name := fmt.Sprintf("the %s %s", paths[0].Kind().Noun(), paths[0])
+	if len(paths) > 1 {
+		name += fmt.Sprintf(" and %d more", len(paths)-1)
+	}
+	return name
+}
+
+// warnOfAmendedRollouts returns a warning for each rollout that a transaction amends or ends.
+func warnOfAmendedRollouts(_ context.Context, w *write) (out []string, _ error) {
+	if w.command.Kind != rules.Transact {
+		return nil, nil
+	}
+	overlaps := rules.Overlaps(w.set, w.command.Ops)
+	name := func(indexes []int) string {
+		var paths []intent.Path
+		for _, i := range indexes {
+			paths = append(paths, w.command.Ops[i].Path)
+		}
+		return nameObjects(paths)
+	}
+	for _, c := range w.diff.Changes {
+		if c.Path.Kind() != intent.KindRollout || slices.Contains(w.command.Supersedes, c.Path) {
+			continue
+		}
+		if was, is := c.Old.Spec.(*intent.RolloutSpec).Progress, c.New.Spec.(*intent.RolloutSpec).Progress; was.Phase != waves.RollingBack && is.Phase == waves.RollingBack {
+			out = append(out, "rollout "+c.Path.Name()+" is rolled back: "+is.Reason)
+		}
+		var o rules.Overlap
+		if i := slices.IndexFunc(overlaps, func(o rules.Overlap) bool { return o.Rollout.Path == c.Path }); i >= 0 {
+			o = overlaps[i]
+		}
+		outcome := "the rest of the rollout goes on"
+		if isSuperseded(c) {
+			outcome = "the rollout ends, and no cluster keeps anything else of it"
+		}
+		if len(o.Overriding) > 0 {
+			out = append(out, fmt.Sprintf("the write takes %s out of rollout %s, and all clusters get the write at once; %s", name(o.Overriding), c.Path.Name(), outcome))
+		}
+		if len(o.Withdrawing) > 0 {
+			out = append(out, fmt.Sprintf("only rollout %s had %s, which its clusters lose at once; %s", c.Path.Name(), name(o.Withdrawing), outcome))
+		}
+		if len(o.Overriding)+len(o.Withdrawing) == 0 && isSuperseded(c) {
+			out = append(out, "the write contradicts rollout "+c.Path.Name()+" and ends it: all clusters lose its change at once")
+		}
+	}
+	return out, nil
+}
+
+func isSuperseded(c state.Change) bool {
+	return c.Path.Kind() == intent.KindRollout && c.New.Spec.(*intent.RolloutSpec).Progress.Phase == waves.Superseded
+}

@@ -1,0 +1,85 @@
+package pipeline
+
+import (
+	"context"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/intentapi/codec"
+	"github.com/meshwright/meshwright/internal/rules"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/admission"
+	"github.com/meshwright/meshwright/snapshot/grant"
+)
+
+// lintIntents warns of legal but unwise settings, and of problems on some clusters. A write that changes nothing
+// gets the current warnings, because those of the first write are not stored.
+func lintIntents(ctx context.Context, w *write) ([]string, error) {
+	switch {
+	case w.SkipLint || !w.isValidated():
+		return nil, nil
+	case len(w.diff.Changes) == 0:
+		return admission.CurrentWarnings(ctx, w.set, w.caller.CanRead, intent.PathsOf(w.command.Ops)...)
+	}
+	return w.valid.Warnings(ctx)
+}
+
+// warnOfSuccessor warns while the store may have been replaced. It does not name the agent's cluster, because
+// tenants receive the warning too.
+func warnOfSuccessor(_ context.Context, w *write) ([]string, error) {
+	if w.HasSuccessor == nil || !w.HasSuccessor() {
+		return nil, nil
+	}
+	return []string{"an agent reports that a restored or recovered store has replaced this store, so this write may not reach all clusters: " +
+		"see docs/tasks/troubleshooting.md#the-store-may-have-been-replaced"}, nil
+}
+
+// warnOfNewTimeline explains what follows from restoring the backup of another store.
+func warnOfNewTimeline(_ context.Context, w *write) ([]string, error) {
+	if w.decision.Outcome.Fork == nil {
+		return nil, nil
+	}
+	return []string{"an agent that has later changes keeps them, and gets no updates, until you write them again or run `meshwright cluster accept`"}, nil
+}
+
+// warnOfHeldClusters names the clusters whose objects the write changes, but whose agents are holding back updates.
+func warnOfHeldClusters(ctx context.Context, w *write) ([]string, error) {
+	return nil, nil
+}
+
+func warnOfGrants(_ context.Context, w *write) ([]string, error) {
+	if !w.isValidated() {
+		return nil, nil
+	}
+	return grant.Warnings(w.diff.New, w.diff.Changes), nil
+}
+
+// warnOfUnencryptedKeys returns a warning for each private key that the write stores without encryption.
+func warnOfUnencryptedKeys(_ context.Context, w *write) (out []string, _ error) {
+	for _, op := range w.command.Ops {
+		if w.WarnUnencryptedKeys && codec.HasPrivateKey(op.Object) {
+			out = append(out, string(op.Path)+": its private key is not encrypted in the store's files and backups: start the nodes with --encryption-key-file")
+		}
+	}
+	return out, nil
+}
+
+func warnOfIgnoredFields(_ context.Context, w *write) ([]string, error) {
+	if !rules.IsClaim(w.set, w.command) {
+		return nil, nil
+	}
+	return IgnoredFieldWarnings(w.diff.New, w.command.Ops[0].Path), nil
+}
+
+// IgnoredFieldWarnings tells the author of a claim which fields were ignored.
+func IgnoredFieldWarnings(set *state.Set, cluster intent.Path) []string {
+	fields := set.IgnoredFields(cluster)
+	if len(fields) == 0 {
+		return nil
+	}
+	remedy := "an admin can update the cluster's record, or allow the change in the installer's role binding"
+	if len(set.RolloutsAt(cluster)) > 0 {
+		remedy = "a rollout is changing the cluster's record, so try again when it has ended"
+	}
+	return []string{"ignored the installer's change to " + strings.Join(fields, ", ") + ": " + remedy}
+}

@@ -1,0 +1,178 @@
+package pipeline
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"regexp"
+	"slices"
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/waves"
+	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/rules"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/admission"
+	"github.com/meshwright/meshwright/snapshot/diff"
+)
+
+// Caller is the authenticated author of a write.
+type Caller struct {
+	*access.Identity
+	Required []intent.RoleRequirement // the roles that the write needs
+	Tenant   intent.Path              // the project or cluster within which idempotency keys are unique, or ""
+
+	// CanRead and CanSee limit the intents, and their effects on a cluster, that messages may name. nil allows all.
+	CanRead func(intent.Path) bool
+	CanSee  func(cluster intent.Path, intents ...intent.Path) bool
+}
+
+func (c Caller) priority(set *state.Set, options Options) state.Priority {
+	switch {
+	case options.IsUrgent:
+		return state.UrgentPriority
+	case c.HasRole(set, intent.EditAllProjects):
+		return state.NormalPriority
+	}
+	return state.TenantPriority
+}
+
+// Operations returns the command of a write, without its time and author. It is called for each attempt, so it can
+// derive new objects from the stored objects. It must read them only from the given Set.
+type Operations func(*state.Set) (rules.Command, error)
+
+// Fixed returns the Operations for a command that doesn't depend on the state.
+func Fixed(command rules.Command) Operations {
+	return func(*state.Set) (rules.Command, error) { return command, nil }
+}
+
+// Transaction returns the command that applies all operations or none.
+func Transaction(ops ...intent.Op) rules.Command {
+	return rules.Command{Kind: rules.Transact, Ops: ops}
+}
+
+// Options control how a write is carried out. The zero value is a plain write.
+type Options struct {
+	DryRun   bool // run all stages, and commit nothing
+	IsUrgent bool // don't wait for other writes, as for a quarantine
+	SkipLint bool // omit the warnings about intents
+	Consent  Consent
+	Strategy *waves.Strategy // deliver the change in waves; it must be valid
+	Children ChildLists
+	Lease    *intent.Lease // the write fails unless the lease still has this token
+
+	// IdempotencyKey makes a repeated write return the result of the first one. If the operations depend on the
+	// state, Digest must identify the request.
+	IdempotencyKey string
+	Digest         string
+}
+
+// Result describes a committed write, or a dry run.
+type Result struct {
+	rules.Result
+	Command  rules.Command // with the operations and the rollout plan that the stages have added
+	Diff     *diff.Diff    // the effect of the write once all clusters have received it
+	Losses   []string      // for which a dry run would need consent
+	Warnings []string
+}
+
+// A write is one attempt to admit a command. The stages fill its fields from top to bottom.
+type write struct {
+	*Pipeline
+	Options
+	caller Caller
+	set    *state.Set
+
+	command  rules.Command
+	decision *rules.Decision
+	diff     *diff.Diff
+	valid    *admission.ValidWrite
+	losses   []string
+	warnings []string
+}
+
+// newCommand gets the command from operations, and adds the author and the options.
+func (w *write) newCommand(operations Operations) error {
+	// The roles come first, because an error of operations can reveal the stored objects.
+	author := rules.Command{By: w.caller.Name, Authorization: w.caller.Authorization(w.caller.Required...)}
+	if err := rules.Authorize(w.set, author); err != nil {
+		return err
+	}
+	c, err := operations(w.set)
+	if err != nil {
+		return err
+	}
+	c.At, c.Lease = w.Now().UTC().Truncate(time.Millisecond), cmp.Or(c.Lease, w.Lease)
+	c.By, c.Authorization, c.Tenant = author.By, author.Authorization, w.caller.Tenant
+	c.Confined = !w.caller.HasRole(w.set, intent.EditAllProjects)
+	if !w.DryRun {
+		c.ID, c.Digest = w.IdempotencyKey, w.Digest
+	}
+	c.Ops = slices.Clone(c.Ops) // the stages modify them
+	w.command, err = c.WithDigest()
+	return err
+}
+
+// applyRules applies the command to a copy of the state, and starts the diff that the later stages read.
+func applyRules(_ context.Context, w *write) (err error) {
+	w.decision, err = rules.Decide(w.set, w.command)
+	if err != nil && w.supersedeRepeatedRollouts() {
+		w.decision, err = rules.Decide(w.set, w.command)
+	}
+	if err != nil {
+		return w.preferMissingGrant(err)
+	}
+	w.diff = diff.New(w.set, w.decision.Next, w.decision.Changes)
+	return nil
+}
+
+// validateObjects runs Istio's validation on the generated objects.
+func validateObjects(ctx context.Context, w *write) (err error) {
+	if !w.isValidated() || len(w.diff.Changes) == 0 {
+		return nil
+	}
+	w.valid, err = admission.ValidateChanges(ctx, w.diff.Old, w.diff.New, w.diff.Changes, w.caller.CanRead)
+	return err
+}
+
+// isValidated reports whether the write can give clusters objects that were never validated. The changes of a rollout
+// or a backup were validated before, and nothing may delay the start of a quarantine.
+func (w *write) isValidated() bool {
+	c := &w.command
+	return c.Kind == rules.Transact || c.Kind == rules.Quarantine && c.Quarantine.IsRelease
+}
+
+func (w *write) result(applied state.Result) *Result {
+	r := &Result{Result: w.decision.Result, Command: w.command, Diff: w.diff, Losses: w.losses}
+	if !w.DryRun {
+		r.Result = w.decision.Committed(applied)
+	}
+	return r
+}
+
+// projectRE matches the beginning of the path of an object in a project.
+var projectRE = regexp.MustCompile(`/v2/projects/[^/\s]+/`)
+
+// hideOtherProjects replaces the sentences of a conflict that name an object which the caller may not read.
+func (w *write) hideOtherProjects(err error) error {
+	refusal, ok := errors.AsType[*intent.Error](err)
+	if !ok || refusal.Kind != intent.Conflict {
+		return err
+	}
+	hide := func(text *string, replacement string) {
+		for _, project := range projectRE.FindAllString(*text, -1) {
+			if !w.caller.HasRole(w.set, intent.RequireRole([]intent.Role{intent.Viewer, intent.Editor, intent.Admin}, intent.Path(project))) {
+				*text = replacement
+			}
+		}
+	}
+	hidden := *refusal
+	hidden.Violations = slices.Clone(refusal.Violations)
+	hide(&hidden.Detail, "it conflicts with an intent that you may not read: change it, or ask an admin")
+	for i := range hidden.Violations {
+		hide(&hidden.Violations[i].Message, "is claimed by an intent that you may not read: choose another, or ask an admin")
+	}
+	hidden.Violations = slices.Compact(hidden.Violations)
+	return &hidden
+}

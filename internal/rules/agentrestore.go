@@ -1,0 +1,138 @@
+package rules
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/pem"
+	"slices"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// mergeAgents returns an object of a backup as it is restored over the store's own, which may be
+// nil. The agents of both stay valid, and so do the revocations of both.
+func (tx *txn) mergeAgents(backup *state.Set, o, own *intent.Object) *intent.Object {
+	merged := *o
+	switch spec := o.Spec.(type) {
+	case *intent.ClusterSpec:
+		// To register a cluster again revokes its agents, unless the store has never known them.
+		if own != nil && own.Metadata.CreatedAt.After(o.Metadata.CreatedAt) && tx.base.Timeline().IsRelated(backup.Timeline()) {
+			merged.Metadata.CreatedAt = own.Metadata.CreatedAt
+		}
+	case *intent.AgentSpec:
+		agent := *spec
+		agent.JoinTokens = nil // they may have been used since
+		if own != nil {
+			merged, agent = *own, *own.Spec.(*intent.AgentSpec)
+		}
+		if spec.CertificatesValidFrom.After(agent.CertificatesValidFrom) {
+			agent.CertificatesValidFrom = spec.CertificatesValidFrom
+		}
+		merged.Spec = &agent
+	case *intent.AgentAuthoritySpec:
+		if own != nil {
+			merged = *own
+			merged.Spec = mergeAuthorities(own.Spec.(*intent.AgentAuthoritySpec), spec, tx.next.RetiredAuthorities())
+		}
+	default:
+		return o
+	}
+	return &merged
+}
+
+// mergeAuthorities returns an authority with the certificates of a store and of a backup, except
+// retired ones. A key that is new to the store signs from now on: most agents know only that one.
+func mergeAuthorities(own, backup *intent.AgentAuthoritySpec, retired []string) *intent.AgentAuthoritySpec {
+	isRetired := func(c certificate) bool { return slices.Contains(retired, c.hash) }
+	first, second := splitCertificates(own), splitCertificates(backup)
+	if len(first) == 0 || len(second) == 0 {
+		return own
+	}
+	merged := *own
+	merged.PrivateKey = joinKeys(own, backup)
+	switch hasKey, offersKey := !isRetired(first[0]), !isRetired(second[0]); {
+	case offersKey && (!hasKey || !slices.Contains(first, second[0])):
+		first, second, merged.PrivateKey = second, first, joinKeys(backup, own)
+	case !hasKey:
+		return own
+	}
+	var all []certificate
+	for _, c := range slices.Concat(first, second) {
+		if !isRetired(c) && !slices.Contains(all, c) {
+			all = append(all, c)
+		}
+	}
+	if slices.Equal(all, splitCertificates(own)) {
+		return own
+	}
+	merged.Certificate = ""
+	for _, c := range all {
+		merged.Certificate += c.text
+	}
+	return merged.WithKeysOf(own) // without those of retired certificates
+}
+
+// joinKeys returns the private keys of two authorities, each once. The first one signs.
+func joinKeys(first, second *intent.AgentAuthoritySpec) (keys string) {
+	for block, rest := pem.Decode([]byte(first.PrivateKey + "\n" + second.PrivateKey)); block != nil; block, rest = pem.Decode(rest) {
+		if key := string(pem.EncodeToMemory(block)); !strings.Contains(keys, key) {
+			keys += key
+		}
+	}
+	return keys
+}
+
+// maxRetiredAuthorities bounds the removed certificates that a store remembers.
+const maxRetiredAuthorities = 100
+
+// retireAuthorities remembers the certificates that a write removes from the agent authority, so
+// that no restore brings them back. Their keys may have been stolen.
+func (tx *txn) retireAuthorities(old, next *intent.Object) {
+	if old == nil {
+		return
+	}
+	var removed []string
+	for _, c := range splitCertificates(old.Spec.(*intent.AgentAuthoritySpec)) {
+		removed = append(removed, c.hash)
+	}
+	current := splitCertificates(next.Spec.(*intent.AgentAuthoritySpec))
+	tx.SetRetiredAuthorities(slices.DeleteFunc(mergeRetired(removed, tx.next.RetiredAuthorities()), func(hash string) bool {
+		return slices.ContainsFunc(current, func(c certificate) bool { return c.hash == hash })
+	}))
+}
+
+// mergeRetired returns a new list with the hashes of two others, within the limit.
+func mergeRetired(newer, older []string) (all []string) {
+	for _, hash := range slices.Concat(newer, older) {
+		if len(all) < maxRetiredAuthorities && !slices.Contains(all, hash) {
+			all = append(all, hash)
+		}
+	}
+	return all
+}
+
+// certificate is one certificate of an agent authority.
+type certificate struct {
+	text string // PEM
+	hash string // SHA-256
+}
+
+func splitCertificates(spec *intent.AgentAuthoritySpec) (all []certificate) {
+	for block, rest := pem.Decode([]byte(spec.Certificate)); block != nil; block, rest = pem.Decode(rest) {
+		if block.Type == "CERTIFICATE" {
+			sum := sha256.Sum256(block.Bytes)
+			all = append(all, certificate{string(pem.EncodeToMemory(&pem.Block{Type: block.Type, Bytes: block.Bytes})), hex.EncodeToString(sum[:])})
+		}
+	}
+	return all
+}
+
+// keepAuthorityKeys lets a new agent authority inherit the keys of the earlier certificates that
+// it still lists.
+func keepAuthorityKeys(o, old *intent.Object) {
+	if spec, ok := o.Spec.(*intent.AgentAuthoritySpec); ok && old != nil {
+		o.Spec = spec.WithKeysOf(old.Spec.(*intent.AgentAuthoritySpec))
+	}
+}

@@ -1,0 +1,28 @@
+package rules
+
+import (
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// isConfined reports whether the author of a command may write to some projects
+// only.
+func isConfined(s *state.Set, c Command) bool {
+	if c.Authorization == nil {
+		return c.Confined
+	}
+	return !s.HasRole(c.By, c.Authorization.Groups, intent.EditAllProjects)
+}
+
+// Authorize refuses a command whose author lacks a role that it takes.
+func Authorize(s *state.Set, c Command) error {
+	if c.Authorization == nil {
+		return nil
+	}
+	for _, q := range c.Authorization.Required {
+		if !s.HasRole(c.By, c.Authorization.Groups, q) {
+			return intent.MissingRole(c.By, q)
+		}
+	}
+	return nil
+}

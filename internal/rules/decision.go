@@ -1,0 +1,197 @@
+package rules
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/waves"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// Result describes the effect of a command.
+type Result struct {
+	state.Result
+	Objects []*intent.Object // for each operation: the object after it, or nil if it was deleted
+	Effects []intent.Effect  // for each operation
+	Rollout intent.Path      // that the command has started, or ""
+
+	// Repeated is true if a command with the same ID was applied before, so that this one changes nothing.
+	// Revision, Effects and Rollout are then those of the first command. Objects and Lease are the current
+	// ones, or nil if they are gone.
+	Repeated bool
+}
+
+// A Decision is an accepted command that has not been committed. The revisions in it are provisional.
+type Decision struct {
+	Result
+	Outcome *state.Outcome
+	Next    *state.Set // contains the objects and addresses after the command
+}
+
+// Decide evaluates a command. If the command is rejected, the error is an [intent.Error]. The result
+// depends only on the arguments. The caller must not modify the command's objects afterwards.
+func Decide(set *state.Set, c Command) (*Decision, error) {
+	c, err := c.WithDigest()
+	if err != nil {
+		return nil, err
+	}
+	if d, err := findRepeated(set, c); d != nil || err != nil {
+		return d, err
+	}
+	if err := Authorize(set, c); err != nil {
+		return nil, err
+	}
+
+	tx, d := begin(set, c.At), &Decision{}
+	switch {
+	case c.Kind == Acknowledge:
+		return decideAcknowledgments(set, c)
+	case c.Kind == Acquire || c.Kind == Release:
+		err = tx.changeLease(c)
+	case IsClaim(set, c):
+		err = tx.writeClaim(c, &d.Result)
+	default:
+		err = tx.changeObjects(c, &d.Result)
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	tx.putReceipt(c, d.Result)
+	d.Changes, d.Next, d.Outcome = tx.Changes(), tx.Snapshot(), tx.Outcome()
+	d.Revision, d.Outcome.By = max(set.Revision(), d.Outcome.Revision), cmp.Or(tx.rolloutAuthor, c.By)
+	return d, nil
+}
+
+// Committed returns the result of the command, given that of its outcome.
+func (d *Decision) Committed(applied state.Result) Result {
+	r := d.Result
+	if r.Repeated {
+		return r
+	}
+	r.Result, r.Objects = applied, slices.Clone(r.Objects)
+
+	stored := map[*intent.Object]*intent.Object{}
+	for i, c := range applied.Changes {
+		stored[d.Changes[i].New] = c.New
+	}
+	for i, o := range r.Objects {
+		if final, ok := stored[o]; ok {
+			r.Objects[i] = final
+		} else if o != nil && o.Revision() == d.Outcome.Revision { // a later operation has replaced it
+			intermediate := *o
+			intermediate.Metadata.ResourceVersion = applied.Revision.String()
+			r.Objects[i] = &intermediate
+		}
+	}
+	return r
+}
+
+// Commit decides a command and commits it to a store. The errors are those of [state.Writer.Update].
+// It is for the server's own writes. Those of users go through package intentapi/pipeline.
+func Commit(ctx context.Context, store state.Updater, c Command) (Result, error) {
+	var d *Decision
+	applied, err := store.Update(ctx, state.NormalPriority, func(set *state.Set) (_ *state.Outcome, err error) {
+		if d, err = Decide(set, c); err != nil {
+			return nil, err
+		}
+		return d.Outcome, nil
+	})
+	if err != nil {
+		return Result{Result: applied}, err
+	}
+	return d.Committed(applied), nil
+}
+
+// Apply returns the Set after a command, without a store. If the command is rejected, it returns the same Set
+// and an [intent.Error].
+func Apply(set *state.Set, c Command) (*state.Set, Result, error) {
+	d, err := Decide(set.WithReadSet(), c)
+	if err != nil {
+		return set, Result{Result: state.Result{Revision: set.Revision()}}, err
+	}
+	next, applied, err := set.Apply(d.Outcome, d.Outcome.At)
+	return next, d.Committed(applied), err
+}
+
+// A txn applies the rules to the changes of one command.
+type txn struct {
+	*state.Txn
+	base, next *state.Set
+
+	// The metadata of the objects that are written.
+	revision intent.Revision
+	at       time.Time
+
+	rolloutAuthor  string                      // of the rollout whose change the command stores
+	knownMatchKeys map[*intent.Object][]string // by routing rule, because each is compared with all others
+
+	wantedVIPs    map[intent.Path]intent.VIP // of new intents, which had them in an export or a backup
+	reservedVIPs  map[string]intent.VIP      // of the rollout that is being applied
+	allocatedVIPs map[string]intent.VIP      // by host
+}
+
+func begin(set *state.Set, at time.Time) *txn {
+	tx := set.Begin(at)
+	next := tx.View()
+	return &txn{Txn: tx, base: set, next: next, revision: next.Revision(), at: next.Time(), wantedVIPs: map[intent.Path]intent.VIP{}}
+}
+
+// changeObjects applies a command that writes objects, and then updates the objects that follow from them.
+func (tx *txn) changeObjects(c Command, r *Result) error {
+	var overlaps []Overlap
+	var err error
+	switch c.Kind {
+	case Transact:
+		overlaps, err = tx.applyTransaction(c, r)
+	case ControlRollout:
+		err = tx.controlRollout(c)
+	case Quarantine:
+		err = tx.changeQuarantine(c.Quarantine)
+	case Restore:
+		err = tx.restore(c)
+	default:
+		err = intent.Errorf(intent.Malformed, "unknown command %q", c.Kind)
+	}
+	if err != nil {
+		return err
+	}
+
+	if err := tx.amendRollouts(c, overlaps); err != nil {
+		return err
+	}
+	tx.retainRoutes(c)
+	if c.Kind == Transact && isConfined(tx.base, c) {
+		return tx.checkQuotas()
+	}
+	return nil
+}
+
+// applyTransaction applies the operations of a command, or starts a rollout of them. It returns their
+// overlaps with the rollouts that stay active.
+func (tx *txn) applyTransaction(c Command, r *Result) ([]Overlap, error) {
+	if err := tx.base.CheckLease(c.Lease); err != nil {
+		return nil, err
+	}
+	overlaps := Overlaps(tx.base, c.Ops)
+	diverted := divertedOps(overlaps, c.Supersedes)
+	overlaps = slices.DeleteFunc(overlaps, func(o Overlap) bool { return slices.Contains(c.Supersedes, o.Rollout.Path) })
+	for _, p := range c.Supersedes {
+		event := waves.Event{Action: waves.Supersede, By: c.By, Reason: "a newer change has replaced it"}
+		if err := tx.moveRollout(p, *tx.base.Get(p).Spec.(*intent.RolloutSpec), event); err != nil {
+			return nil, err
+		}
+	}
+
+	if c.Rollout == nil {
+		return overlaps, tx.transact(c.Ops, diverted, r)
+	}
+	if err := begin(tx.base, tx.at).transact(c.Ops, diverted, r); err != nil {
+		return nil, err
+	}
+	r.Rollout = intent.RolloutPath(tx.revision)
+	return overlaps, tx.startRollout(c, r.Effects, diverted)
+}

@@ -1,0 +1,29 @@
+package rules
+
+import (
+	"reflect"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// checkGroup requires that a group's clusters exist, and that it keeps the
+// service accounts of clients.
+func (tx *txn) checkGroup(c state.Change, spec *intent.GroupSpec) error {
+	var v field.Violations
+	for i, p := range spec.Placements {
+		tx.checkClusters(c.Path, v.In("spec").In("placements").At(i).In("clusters"), p.Clusters)
+	}
+	if err := conflictError(&v, "a placement names a cluster that does not exist: register it first"); err != nil {
+		return err
+	}
+	tx.checkLogicalCloud(c.New, &v)
+	return conflictError(&v, "it contradicts the logical cloud")
+}
+
+// samePlacement reports whether two versions of a group have the same
+// namespace, placements and sidecar scope.
+func samePlacement(a, b *intent.GroupSpec) bool {
+	return a.Namespace == b.Namespace && a.SidecarScope == b.SidecarScope && reflect.DeepEqual(a.Placements, b.Placements)
+}

@@ -1,0 +1,81 @@
+package rules
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/base64"
+	"encoding/json"
+	"fmt"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// MaxIdempotencyKeyBytes limits the length of a command's ID.
+const MaxIdempotencyKeyBytes = 200
+
+// effects maps the first letter of each effect to it.
+var effects = map[byte]intent.Effect{'c': intent.Created, 'r': intent.Replaced, 'u': intent.Unchanged, 'd': intent.Deleted}
+
+// digest identifies the request of a command, without its time and author.
+func (c Command) digest() (string, error) {
+	data, err := json.Marshal([]any{c.Kind, c.Ops, c.Lease, c.Control})
+	if err != nil {
+		return "", fmt.Errorf("digest command: %w", err)
+	}
+	sum := sha256.Sum256(data)
+	return base64.RawStdEncoding.EncodeToString(sum[:]), nil
+}
+
+// WithDigest returns the command with its digest, if it has an ID. It keeps a digest that is already set.
+func (c Command) WithDigest() (Command, error) {
+	if c.ID == "" || c.Digest != "" {
+		return c, nil
+	}
+	var err error
+	c.Digest, err = c.digest()
+	return c, err
+}
+
+// findRepeated returns the decision for a command whose ID was applied before, or nil for any other command.
+func findRepeated(set *state.Set, c Command) (*Decision, error) {
+	if c.ID == "" {
+		return nil, nil
+	}
+	if len(c.ID) > MaxIdempotencyKeyBytes {
+		return nil, intent.Errorf(intent.Malformed, "an idempotency key takes at most %d bytes, has %d", MaxIdempotencyKeyBytes, len(c.ID))
+	}
+	receipt, ok := set.Receipt(c.Tenant, c.ID)
+	if !ok {
+		return nil, nil
+	}
+	if receipt.Digest != c.Digest {
+		return nil, intent.Errorf(intent.Conflict, "the idempotency key %q was used for another request, at revision %s: take a new key for each request", c.ID, receipt.Revision)
+	}
+
+	d := &Decision{Outcome: &state.Outcome{}, Next: set}
+	d.Revision, d.Rollout, d.Repeated = receipt.Revision, receipt.Rollout, true
+	for i, op := range c.Ops[:min(len(c.Ops), len(receipt.Effects))] { // the number of operations can depend on the Set
+		d.Objects = append(d.Objects, set.Get(op.Path))
+		d.Effects = append(d.Effects, effects[receipt.Effects[i]])
+	}
+	if c.Kind == Acquire && c.Lease != nil {
+		if l, ok := set.Lease(c.Lease.Name); ok && l.Token == cmp.Or(c.Lease.Token, receipt.Revision) {
+			d.Lease = &l
+		}
+	}
+	return d, nil
+}
+
+// putReceipt stores the result of a command with an idempotency key. An installer's write that changes no object
+// gets no receipt, so that it adds nothing to the log.
+func (tx *txn) putReceipt(c Command, r Result) {
+	if c.ID == "" || IsClaim(tx.base, c) && len(tx.Changes()) == 0 {
+		return
+	}
+	letters := make([]byte, len(r.Effects))
+	for i, e := range r.Effects {
+		letters[i] = e[0]
+	}
+	tx.PutReceipt(state.Receipt{ID: c.ID, Tenant: c.Tenant, Digest: c.Digest, Effects: string(letters), Rollout: r.Rollout})
+}

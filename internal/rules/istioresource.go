@@ -1,0 +1,42 @@
+package rules
+
+import (
+	"net/netip"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// checkResource requires that an Istio resource is unique on each of its
+// clusters, and that it takes neither the global host of an inbound nor the
+// place of a generated Sidecar.
+func (tx *txn) checkResource(o *intent.Object) error {
+	spec := o.Spec.(*intent.IstioResourceSpec)
+	var v field.Violations
+	tx.checkAddresses(state.EntryAddresses(&spec.Resource), v.In("spec").In("resource").In("spec").In("addresses"))
+	for i, h := range state.EntryHosts(&spec.Resource) {
+		for other := range tx.next.InboundsClaiming(h) {
+			v.In("spec").In("resource").In("spec").In("hosts").At(i).Add("host %q is claimed by %s", h, other)
+		}
+	}
+	for _, h := range state.RuleHosts(&spec.Resource) {
+		for other := range tx.next.Lookup(state.ByHost, h) {
+			v.In("spec").In("resource").In("spec").In("host").Add("%q is the global name of %s, and istiod would follow the older of two DestinationRules: "+
+				"set trafficPolicy in that intent, or give this rule a workloadSelector", h, other)
+		}
+	}
+	return tx.checkConflicts(o, &v)
+}
+
+// checkAddresses refuses the virtual addresses of global names in a ServiceEntry or
+// an outbound. Proxies would send calls of those names there.
+func (tx *txn) checkAddresses(addresses []string, v *field.Violations) {
+	for i, text := range addresses {
+		for _, kept := range []netip.Prefix{tx.next.Settings().VIPv4, tx.next.Settings().VIPv6} {
+			if prefix, ok := state.PrefixOf(text); ok && prefix.Overlaps(kept) {
+				v.At(i).Add("%s is in %s, which is kept for the addresses of global names", text, kept)
+			}
+		}
+	}
+}

@@ -1,0 +1,203 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/waves"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// An Overlap lists the operations of a write that concern the objects of an active rollout, by
+// their indexes.
+type Overlap struct {
+	Rollout *intent.Object
+
+	// Repeated operations say the same as the rollout. They are left to it, so that a folder of
+	// documents can be applied again.
+	Repeated []int
+	// Withdrawing operations delete objects that only the rollout has.
+	Withdrawing []int
+	// Overriding operations are stored at once, and take their objects out of the rollout. A write
+	// of the stored content is one, because that is how a change is reverted.
+	Overriding []int
+}
+
+// Overlaps returns the overlaps of a write with the active rollouts, oldest first.
+func Overlaps(s *state.Set, ops []intent.Op) (out []Overlap) {
+	for _, o := range s.RolloutsAt(intent.PathsOf(ops)...) {
+		if overlap := overlapWith(s, o, ops); len(overlap.Repeated)+len(overlap.Withdrawing)+len(overlap.Overriding) > 0 {
+			out = append(out, overlap)
+		}
+	}
+	return out
+}
+
+func overlapWith(s *state.Set, rollout *intent.Object, ops []intent.Op) Overlap {
+	out, r := Overlap{Rollout: rollout}, rollout.Spec.(*intent.RolloutSpec)
+	byPath := map[intent.Path][]int{}
+	for i, op := range ops {
+		if r.Writes(op.Path) || slices.ContainsFunc(r.Ops, func(own intent.Op) bool { return covers(op, own.Path) }) {
+			byPath[op.Path] = append(byPath[op.Path], i)
+		}
+	}
+	if len(byPath) == 0 {
+		return out
+	}
+	staged := s.WithRollout(rollout)
+	// A DELETE that names a stored object never waits for a rollout: it may revoke access.
+	deletesAtOnce := func(op intent.Op) bool {
+		return op.Method == intent.Delete && s.Get(op.Path) != nil && (!op.Prune || staged.Get(op.Path) != nil)
+	}
+	for i, op := range ops {
+		indexes := byPath[op.Path]
+		if len(indexes) == 0 {
+			continue
+		}
+		switch last := ops[indexes[len(indexes)-1]]; {
+		case op.Method == intent.Delete && len(indexes) == 1 && s.Get(op.Path) == nil:
+			if staged.Get(op.Path) != nil {
+				out.Withdrawing = append(out.Withdrawing, i)
+			}
+		case slices.ContainsFunc(ops, func(other intent.Op) bool { return covers(other, op.Path) && deletesAtOnce(other) }):
+			out.Overriding = append(out.Overriding, i)
+		case (op.Path.Kind() == intent.KindCluster || r.Progress.Phase == waves.RollingBack) && hasContent(s, last):
+			// Installers write their clusters all the time, and a rollback leads to this content anyway.
+		case hasContent(staged, last), last.Method == intent.Delete && len(indexes) == 1:
+			out.Repeated = append(out.Repeated, i)
+		default:
+			out.Overriding = append(out.Overriding, i)
+		}
+	}
+	return out
+}
+
+// covers reports whether an operation decides on the object at a path.
+func covers(op intent.Op, p intent.Path) bool {
+	return op.Path == p || op.Method == intent.Delete && p.IsDeletedWith(op.Path)
+}
+
+// hasContent reports whether the object of an operation exists with the same content.
+func hasContent(s *state.Set, op intent.Op) bool {
+	if s.Get(op.Path) == nil || op.Object == nil {
+		return false
+	}
+	_, effect, _ := begin(s, s.Time()).applyOp(intent.Op{Method: intent.Put, Path: op.Path, Object: op.Object})
+	return effect == intent.Unchanged
+}
+
+// divertedOps returns the effects of the operations that leave the stored objects alone, by index.
+func divertedOps(overlaps []Overlap, superseded []intent.Path) map[int]intent.Effect {
+	out := map[int]intent.Effect{}
+	for _, o := range overlaps {
+		for _, i := range o.Repeated {
+			if !slices.Contains(superseded, o.Rollout.Path) {
+				out[i] = intent.Unchanged
+			}
+		}
+		for _, i := range o.Withdrawing {
+			out[i] = intent.Deleted
+		}
+	}
+	return out
+}
+
+// Conflict returns the error for a write that has the overlap and asks for a rollout of its own, or nil.
+func (o Overlap) Conflict() error {
+	if len(o.Overriding) == 0 {
+		return nil
+	}
+	return intent.Errorf(intent.Conflict, "rollout %s changes the same objects differently: wait for it to end, or abort it", o.Rollout.Path.Name())
+}
+
+// amendRollout takes the objects out of a rollout that a command has overridden or withdrawn. The
+// rest goes on: a folder may arrive in several commands, and the later ones still repeat that rest.
+func (tx *txn) amendRollout(c Command, o Overlap) error {
+	p, r := o.Rollout.Path, *o.Rollout.Spec.(*intent.RolloutSpec)
+	if c.Rollout != nil && o.Conflict() != nil {
+		return o.Conflict()
+	}
+	if len(o.Repeated) > 0 && r.Progress.Phase == waves.RollingBack {
+		err := intent.Errorf(intent.Conflict, "rollout %s is rolling this change back: correct the change, or wait for the rollback to end", p.Name())
+		return withOp(err, o.Repeated[0], c.Ops[o.Repeated[0]].Path)
+	}
+	taken := slices.Concat(o.Overriding, o.Withdrawing)
+	if len(taken) == 0 {
+		return nil
+	}
+	staged := tx.base.WithRollout(o.Rollout)
+	check := begin(staged, tx.at)
+	var deletions []intent.Op
+	for _, i := range o.Withdrawing {
+		if _, _, err := check.applyOp(c.Ops[i]); err != nil {
+			return withOp(err, i, c.Ops[i].Path)
+		}
+		deletions = append(deletions, c.Ops[i])
+	}
+	rest := r
+	rest.Ops = slices.DeleteFunc(opsAfterDeletions(staged, r.Ops, deletions), func(own intent.Op) bool {
+		return slices.ContainsFunc(o.Overriding, func(i int) bool { return covers(c.Ops[i], own.Path) })
+	})
+	first := c.Ops[taken[0]].Path
+	rest, err := resolveRollout(tx.Snapshot(), p, rest)
+	if err == nil && len(rest.Resolved.Ops) > 0 && !slices.ContainsFunc(o.Overriding, func(i int) bool { return rest.Writes(c.Ops[i].Path) }) {
+		reason := fmt.Sprintf("a later write takes the %s %s out of it", first.Kind().Noun(), first)
+		return tx.moveRollout(p, rest, waves.Event{Action: waves.Amend, By: c.By, Reason: reason})
+	}
+	return tx.supersede(p, r, c, fmt.Errorf("both write the %s %s", first.Kind().Noun(), first))
+}
+
+// opsAfterDeletions returns the operations of a rollout without some objects that they create. s has
+// the rollout's change. The deletions have their usual side effects, so that they admit no further caller.
+func opsAfterDeletions(s *state.Set, ops, deletions []intent.Op) []intent.Op {
+	out, trial := slices.Clone(ops), begin(s, s.Time())
+	if trial.transact(deletions, nil, &Result{}) != nil {
+		return nil // the rest needs these objects, and a revocation must not fail for that
+	}
+	for _, c := range trial.Changes() {
+		hasPath := func(op intent.Op) bool { return op.Path == c.Path }
+		if c.New == nil {
+			out = slices.DeleteFunc(out, hasPath)
+		} else {
+			out = append(out, intent.Op{Method: intent.Put, Path: c.Path, Object: c.New})
+		}
+	}
+	return out
+}
+
+// amendRollouts updates the active rollouts after the operations of a command.
+func (tx *txn) amendRollouts(c Command, overlaps []Overlap) error {
+	for _, o := range overlaps {
+		if err := tx.amendRollout(c, o); err != nil {
+			return err
+		}
+	}
+	if err := tx.abortUnauthorizedRollouts(c.By); err != nil {
+		return err
+	}
+	if err := tx.carryRollouts(c); err != nil {
+		return err
+	}
+	for _, o := range overlaps {
+		if len(o.Repeated) == 0 {
+			continue
+		}
+		// The content would be lost, or all clusters would have to get it at once.
+		progress := tx.next.Get(o.Rollout.Path).Spec.(*intent.RolloutSpec).Progress
+		if progress.Phase.IsFinal() && slices.ContainsFunc(o.Repeated, func(i int) bool { return !hasContent(tx.Snapshot(), c.Ops[i]) }) {
+			return intent.Errorf(intent.Conflict, "the write repeats a part of rollout %s, and would end it (%s): abort the rollout first", o.Rollout.Path.Name(), progress.Reason)
+		}
+	}
+	return nil
+}
+
+// rolloutThatCreates returns the active rollout that alone has an object, or nil.
+func rolloutThatCreates(s *state.Set, p intent.Path) *intent.Object {
+	for _, o := range s.RolloutsAt(p) {
+		if s.Get(p) == nil && slices.ContainsFunc(o.Spec.(*intent.RolloutSpec).Ops, func(op intent.Op) bool { return op.Path == p && op.Object != nil }) {
+			return o
+		}
+	}
+	return nil
+}

@@ -1,0 +1,307 @@
+package rules
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"sort"
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/api/intent/waves"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// RolloutPlan makes a rollout out of a transaction.
+type RolloutPlan struct {
+	Strategy waves.Strategy
+	Steps    []waves.Step
+}
+
+// RolloutControl is an action on a rollout.
+type RolloutControl struct {
+	Rollout intent.Path
+	Action  waves.Action
+	Reason  string
+	IfMatch []string // as in an Op
+}
+
+// resolveRollout validates the operations of a rollout against a Set, and returns the rollout with their effect
+// and the addresses of their hosts. The objects have the same metadata each time.
+func resolveRollout(set *state.Set, p intent.Path, r intent.RolloutSpec) (intent.RolloutSpec, error) {
+	tx := begin(set, set.Time())
+	tx.revision, tx.at, tx.reservedVIPs = intent.RolloutStart(p), time.Time{}, r.ReservedVIPs
+	if err := tx.transact(r.Ops, nil, &Result{}); err != nil {
+		return r, err
+	}
+	r.Resolved, r.ReservedVIPs = &intent.ResolvedChange{}, tx.allocatedVIPs
+	for _, c := range tx.Changes() {
+		op := intent.Op{Method: intent.Put, Path: c.Path, Object: c.New}
+		if c.New == nil {
+			op.Method = intent.Delete
+		}
+		r.Resolved.Ops = append(r.Resolved.Ops, op)
+	}
+	r.Resolved.Keys = tx.Outcome().Writes
+	return r, nil
+}
+
+// checkSameEffect requires that a resolved rollout has the same effect on a Set with the changes of other rollouts.
+func checkSameEffect(set *state.Set, p intent.Path, r intent.RolloutSpec) error {
+	other, err := resolveRollout(set, p, r)
+	if err == nil && !isSameEncoded(other.Resolved.Ops, r.Resolved.Ops) {
+		err = errors.New("its effect depends on another rollout")
+	}
+	return err
+}
+
+// isSameEncoded compares two values in the form in which they are stored, where an empty list is like none.
+func isSameEncoded(a, b any) bool {
+	first, err1 := intent.CBOREncoding.Marshal(a)
+	second, err2 := intent.CBOREncoding.Marshal(b)
+	return err1 == nil && err2 == nil && bytes.Equal(first, second)
+}
+
+// ImmediateOps returns the operations that take effect at once although their transaction starts a rollout, such
+// as the registration of a cluster. effects are those of the operations without a rollout.
+func ImmediateOps(ops []intent.Op, effects []intent.Effect) (out []intent.Op) {
+	for i, op := range ops {
+		if effects[i] != intent.Unchanged && !canRollOut(op.Path, effects[i]) {
+			out = append(out, op)
+		}
+	}
+	return out
+}
+
+// startRollout stores the operations of a transaction as a rollout, except for the [ImmediateOps].
+func (tx *txn) startRollout(c Command, effects []intent.Effect, diverted map[int]intent.Effect) error {
+	if err := tx.transact(ImmediateOps(c.Ops, effects), nil, &Result{}); err != nil {
+		return err
+	}
+	set, p := tx.Snapshot(), intent.RolloutPath(tx.revision)
+
+	r := intent.RolloutSpec{Strategy: c.Rollout.Strategy, Progress: waves.Progress{Steps: c.Rollout.Steps}}
+	for i, op := range c.Ops {
+		if diverted[i] != "" || effects[i] == intent.Unchanged || !canRollOut(op.Path, effects[i]) {
+			continue
+		}
+		kept := *cmp.Or(op.State, &intent.ObjectState{})
+		if kept.CreatedAt.IsZero() { // the generated objects contain it, so it must be the same each time
+			kept.CreatedAt = tx.at
+		}
+		op.IfMatch, op.IfNoneMatch, op.Prune, op.State = nil, false, false, &kept
+		r.Ops = append(r.Ops, op)
+	}
+	for _, limited := range limitedBy(set, r.Ops) {
+		if slices.Contains(intent.PathsOf(c.Ops), limited) {
+			r.Ops = append(r.Ops, intent.Op{Method: intent.Put, Path: limited, Object: set.Get(limited)})
+		}
+	}
+	if len(r.Ops) == 0 || len(r.Progress.Steps) == 0 {
+		return intent.Errorf(intent.Conflict, "there is nothing to roll out")
+	}
+	r.Projects = intent.ProjectsOf(intent.PathsOf(r.Ops))
+	r.KnownFailures = reportedFailures(set, r.Progress.Steps)
+	setAuthor(tx.base, &r, c)
+
+	if err := tx.makeRoomForRollout(&r); err != nil {
+		return err
+	}
+	r, err := resolveRollout(set, p, r)
+	if err != nil {
+		return err
+	}
+	if err := checkIndependent(set, p, &r); err != nil {
+		return err
+	}
+	return tx.moveRollout(p, r, waves.Event{Action: waves.Start, By: c.By})
+}
+
+// canRollOut reports whether an effect on an object can hold for some clusters only.
+func canRollOut(p intent.Path, e intent.Effect) bool {
+	return p.Group() != "" || p.Kind() == intent.KindCluster && e == intent.Replaced
+}
+
+// checkIndependent refuses a new rollout that overlaps or contradicts an active one.
+func checkIndependent(s *state.Set, p intent.Path, r *intent.RolloutSpec) error {
+	refuse := func(o *intent.Object) error {
+		if r.Confined && !slices.ContainsFunc(o.Spec.(*intent.RolloutSpec).Projects, r.HasProject) {
+			return errTaken()
+		}
+		return intent.Errorf(intent.Conflict, "rollout %s changes the same objects or claims the same names: wait for it to end, or abort it", o.Path.Name())
+	}
+	for _, o := range s.RolloutsAt(intent.PathsOf(r.Ops)...) {
+		other := o.Spec.(*intent.RolloutSpec)
+		if slices.ContainsFunc(r.Ops, func(op intent.Op) bool { return other.Writes(op.Path) }) ||
+			slices.ContainsFunc(other.Ops, func(op intent.Op) bool { return r.Writes(op.Path) }) {
+			return refuse(o)
+		}
+	}
+	active := s.ActiveRollouts()
+	sets := make([]*state.Set, len(active)) // each has the change of one more rollout
+	for i, o := range active {
+		s = s.WithRollout(o)
+		sets[i] = s
+	}
+	isRefused := func(i int) bool {
+		return checkSameEffect(sets[i], p, *r) != nil // its text could name objects of another project
+	}
+	if len(active) == 0 || !isRefused(len(active)-1) {
+		return nil
+	}
+	return refuse(active[sort.Search(len(active)-1, isRefused)])
+}
+
+// errTaken returns the refusal of a tenant's write that contradicts the rollout of others. It names nothing of theirs.
+func errTaken() error {
+	return intent.Errorf(intent.Conflict, "the write claims a name that is taken, or removes an object that is in use: choose another name, try again later, or ask an admin")
+}
+
+// reportedFailures returns the objects that the installers and agents of some clusters complain of.
+func reportedFailures(s *state.Set, steps []waves.Step) map[string]intent.Failures {
+	var out map[string]intent.Failures
+	for _, step := range steps {
+		for _, name := range step.Clusters {
+			reports := s.Acknowledged(intent.ParseClusterName(name))
+			if failures := slices.Concat(reports[intent.BundleType].Failures, reports[intent.AgentType].Agent.Failures()); len(failures) > 0 {
+				if out == nil {
+					out = map[string]intent.Failures{}
+				}
+				out[name] = intent.Failures{Count: reports[intent.BundleType].Failed + reports[intent.AgentType].Agent.UnusedCount(), Objects: failures}
+			}
+		}
+	}
+	return out
+}
+
+// controlRollout applies a ControlRollout command.
+func (tx *txn) controlRollout(c Command) error {
+	control := cmp.Or(c.Control, &RolloutControl{})
+	o := tx.base.Get(control.Rollout)
+	if o == nil || o.Kind() != intent.KindRollout {
+		return intent.Errorf(intent.NotFound, "the rollout %s does not exist", field.Clip(string(control.Rollout)))
+	}
+	if err := checkConditions(intent.Op{IfMatch: control.IfMatch}, o); err != nil {
+		return err
+	}
+	r := o.Spec.(*intent.RolloutSpec)
+	if err := tx.moveRollout(o.Path, *r, waves.Event{Action: control.Action, By: c.By, Reason: control.Reason}); err != nil {
+		return err
+	}
+	if tx.next.Get(o.Path).Spec.(*intent.RolloutSpec).Progress.Phase == waves.Succeeded {
+		return tx.completeRollout(r)
+	}
+	return nil
+}
+
+// completeRollout stores the resolved change of a rollout, as a write of the rollout's author. The clusters
+// already have the change, so it is not validated again.
+func (tx *txn) completeRollout(r *intent.RolloutSpec) error {
+	tx.rolloutAuthor, tx.reservedVIPs = r.By, r.ReservedVIPs
+	for _, op := range r.Resolved.Ops {
+		if op.Object == nil {
+			tx.Delete(op.Path)
+		} else {
+			tx.Put(op.Object)
+		}
+	}
+	_, err := tx.allocateVIPs()
+	return err
+}
+
+// moveRollout stores a rollout as it is after an event.
+func (tx *txn) moveRollout(p intent.Path, r intent.RolloutSpec, e waves.Event) error {
+	e.Revision, e.At = uint64(tx.revision), tx.at
+	var err error
+	if r.Progress, err = r.Progress.After(e, &r.Strategy); err != nil {
+		return intent.Errorf(intent.Conflict, "rollout %s can't do this: %s", p.Name(), err)
+	}
+	if r.Progress.Phase.IsFinal() {
+		r.Ops, r.ReservedVIPs, r.KnownFailures = slices.Clone(r.Ops), nil, nil
+		r.Groups, r.Required, r.Resolved = nil, nil, nil
+		for i := range r.Ops {
+			r.Ops[i].Object, r.Ops[i].State = nil, nil
+		}
+	}
+	tx.putRollout(p, r)
+	return nil
+}
+
+func (tx *txn) putRollout(p intent.Path, r intent.RolloutSpec) {
+	tx.put(intent.Op{Path: p, Object: &intent.Object{Metadata: intent.Metadata{Name: p.Name()}, Spec: &r}}, tx.next.Get(p))
+}
+
+// carryRollouts resolves the active rollouts again that the command may affect. The command wins,
+// because it may be the repair of an outage: a rollout that no longer fits is superseded.
+func (tx *txn) carryRollouts(c Command) error {
+	changed := slices.DeleteFunc(state.ChangedPaths(tx.Changes()), func(p intent.Path) bool { return p.Kind() == intent.KindRollout })
+	if len(changed) == 0 {
+		return nil
+	}
+	// The rules accept a cluster without reading the intents that conflict there, so its read set says too little.
+	writesCluster := c.Kind != Quarantine && slices.ContainsFunc(changed, func(p intent.Path) bool { return p.Kind() == intent.KindCluster })
+	affected := slices.DeleteFunc(tx.next.ActiveRollouts(), func(o *intent.Object) bool { return !writesCluster && !tx.next.MayDependOn(o) })
+
+	for _, o := range affected {
+		if err := tx.carryRollout(c, o, changed); err != nil {
+			if err := tx.supersede(o.Path, *o.Spec.(*intent.RolloutSpec), c, err); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// carryRollout updates the resolved change of a rollout, or returns why the command contradicts the rollout.
+func (tx *txn) carryRollout(c Command, o *intent.Object, changed []intent.Path) error {
+	old := o.Spec.(*intent.RolloutSpec)
+	isNew := tx.base.Get(o.Path) == nil
+	if i := slices.IndexFunc(changed, old.Writes); i >= 0 && c.Kind == Transact && !isNew { // as a side effect of an operation
+		return fmt.Errorf("both write the %s %s", changed[i].Kind().Noun(), changed[i])
+	}
+	set := tx.Snapshot()
+	r, err := resolveRollout(set, o.Path, *old)
+	if err != nil {
+		return err
+	}
+
+	together := set
+	for _, other := range set.ActiveRollouts() {
+		if other.Path == o.Path {
+			break
+		}
+		together = together.WithRollout(other)
+	}
+	if together != set {
+		if err := checkSameEffect(together, o.Path, r); err != nil {
+			return err
+		}
+	}
+	if !isSameEncoded(r.Resolved, old.Resolved) || !maps.Equal(r.ReservedVIPs, old.ReservedVIPs) {
+		tx.putRollout(o.Path, r)
+	}
+	return nil
+}
+
+// supersede ends a rollout that the command contradicts. It refuses the write of a tenant instead, if the
+// rollout changes other projects or clusters than the write does.
+func (tx *txn) supersede(p intent.Path, r intent.RolloutSpec, c Command, contradiction error) error {
+	if c.Kind == Transact && isConfined(tx.base, c) {
+		isWritten := map[intent.Path]bool{}
+		for _, op := range c.Ops {
+			isWritten[cmp.Or(op.Path.Project(), op.Path)] = true
+		}
+		if slices.ContainsFunc(r.Ops, func(op intent.Op) bool { return !isWritten[cmp.Or(op.Path.Project(), op.Path)] }) {
+			return errTaken()
+		}
+	}
+	if _, isInvalid := errors.AsType[*intent.Error](contradiction); isInvalid && r.Confined { // it may name objects of another project
+		contradiction = errors.New("its change is no longer valid, and a dry run shows why")
+	}
+	reason := "a later write contradicts it: " + contradiction.Error()
+	return tx.moveRollout(p, r, waves.Event{Action: waves.Supersede, By: c.By, Reason: reason})
+}

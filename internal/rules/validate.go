@@ -1,0 +1,195 @@
+package rules
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// conflictError returns violations that depend on other objects as an [intent.Error], or nil if
+// there are none.
+func conflictError(v *field.Violations, detail string) error {
+	return intent.ErrorOf(intent.Conflict, v, detail)
+}
+
+// validateChanges checks the rules that concern several objects, such as
+// references and unique names, and allocates virtual addresses. It runs once
+// for all operations of a transaction, so one transaction may swap the names of
+// two intents.
+func (tx *txn) validateChanges(ops []intent.Op) error {
+	inbounds, resources := affectedObjects{}, affectedObjects{}
+	for _, c := range tx.Changes() {
+		if err := tx.validateChange(c, inbounds, resources); err != nil {
+			return withOp(err, lastOpOn(ops, c.Path), c.Path)
+		}
+	}
+	for _, p := range slices.Sorted(maps.Keys(inbounds)) {
+		if err := tx.checkInbound(tx.next.Get(p)); err != nil {
+			return inbounds.attribute(err, ops, p)
+		}
+	}
+	for _, p := range slices.Sorted(maps.Keys(resources)) {
+		if err := tx.checkOutboundOrResource(tx.next.Get(p)); err != nil {
+			return resources.attribute(err, ops, p)
+		}
+	}
+	affected := inbounds
+	maps.Copy(affected, resources)
+	if p, err := tx.allocateVIPs(); err != nil {
+		return affected.attribute(err, ops, p)
+	}
+	return nil
+}
+
+// affectedObjects maps the objects that have to be validated again to the
+// change that is the reason: a change of the object itself, of its group, or of
+// another intent.
+type affectedObjects map[intent.Path]intent.Path
+
+// add marks p as affected by a change of cause. A change of p itself takes
+// precedence, because then the error can point at the fields of the request.
+func (a affectedObjects) add(p, cause intent.Path) {
+	if _, ok := a[p]; !ok || p == cause {
+		a[p] = cause
+	}
+}
+
+// attribute assigns an error about p to the operation that caused it. If that
+// operation is about another object, its body does not contain the fields in
+// question, so they become part of the error's detail.
+func (a affectedObjects) attribute(err error, ops []intent.Op, p intent.Path) error {
+	cause := a[p]
+	if e, ok := err.(*intent.Error); ok && cause != p {
+		e.Path = p
+		err = intent.Errorf(e.Kind, "with this change, %s", e.Error())
+	}
+	return withOp(err, lastOpOn(ops, cause), cause)
+}
+
+// lastOpOn returns the index of the last operation that changed or deleted the
+// object at a path.
+func lastOpOn(ops []intent.Op, p intent.Path) int {
+	for i, op := range slices.Backward(ops) {
+		if op.Path == p || op.Cascade && p.IsDeletedWith(op.Path) {
+			return i
+		}
+	}
+	return 0
+}
+
+// validateChange checks the references from and to one changed object. It also
+// collects the objects whose names or routes the change may affect.
+func (tx *txn) validateChange(c state.Change, inbounds, resources affectedObjects) error {
+	if c.New == nil {
+		return tx.checkUnreferenced(c)
+	}
+	switch spec := c.New.Spec.(type) {
+	case *intent.ClusterSpec:
+		return tx.checkAuthorities(c.New, spec)
+	case *intent.GroupSpec:
+		if c.Old == nil || !samePlacement(c.Old.Spec.(*intent.GroupSpec), spec) {
+			tx.addAffected(c.New, c.Path, inbounds, resources)
+		}
+		return tx.checkGroup(c, spec)
+	case *intent.LogicalCloudSpec:
+		return tx.checkGroupsOfCloud(c.New, spec)
+	case *intent.InboundSpec:
+		inbounds.add(c.Path, c.Path)
+		return tx.checkIssuers(c.New, spec)
+	case *intent.RoutingRuleSpec:
+		inbounds.add(c.Path.Inbound(), c.Path)
+		return tx.checkRule(c.New)
+	case *intent.AccessPointSpec:
+		return tx.checkUsers(c.New, spec)
+	case *intent.ClientSpec:
+		if spec.Group != nil && spec.Group.Path().Project() == c.Path.Project() && tx.next.Get(spec.Group.Path()) == nil {
+			var v field.Violations
+			v.In("spec").In("group").Add("%s does not exist", spec.Group.Path())
+			return conflictError(&v, "the client's group does not exist: create it first")
+		}
+		inbounds.add(c.Path.Inbound(), c.Path)
+	case *intent.IstioResourceSpec:
+		var v field.Violations
+		tx.checkClusters(c.Path, v.In("spec").In("clusters").In("clusters"), spec.Clusters.Clusters)
+		if err := conflictError(&v, "it names a cluster that does not exist: register it first"); err != nil {
+			return err
+		}
+		tx.addAffected(c.New, c.Path, inbounds, resources)
+	case *intent.OutboundSpec:
+		resources.add(c.Path, c.Path)
+	case *intent.GeneratorResultSpec:
+		if cluster := c.Path.ResultCluster(); tx.next.Get(cluster) == nil {
+			return intent.Errorf(intent.Conflict, "the cluster %s does not exist", cluster)
+		}
+	}
+	return nil
+}
+
+// addAffected marks o, or everything below it, as affected by a change of
+// cause.
+func (tx *txn) addAffected(o *intent.Object, cause intent.Path, inbounds, resources affectedObjects) {
+	if o.Kind() == intent.KindIstioResource {
+		resources.add(o.Path, cause)
+		for _, in := range tx.next.InboundsRoutedBy(o) {
+			inbounds.add(in, cause)
+		}
+		return
+	}
+	for client := range tx.next.CrossGroupClients(o.Path) { // the routes of their calls may have changed
+		inbounds.add(client.Inbound(), cause)
+	}
+	for in := range tx.next.List(intent.KindInbound, o.Path) {
+		inbounds.add(in.Path, cause)
+	}
+	for out := range tx.next.List(intent.KindOutbound, o.Path) {
+		resources.add(out.Path, cause)
+	}
+	for r := range tx.next.List(intent.KindIstioResource, o.Path) {
+		tx.addAffected(r, cause, inbounds, resources)
+	}
+	for r := range tx.next.CompetingSidecars(o) {
+		resources.add(r.Path, cause)
+	}
+}
+
+// checkClusters requires that the clusters which the object at p names exist.
+func (tx *txn) checkClusters(p intent.Path, v *field.Violations, refs []intent.ClusterRef) {
+	for i, r := range refs {
+		if r.ClusterLabel == "" && tx.isUnknownCluster(r.Path(), state.ByCluster, p) {
+			v.At(i).Add("cluster %s/%s does not exist", r.ClusterProvider, r.Cluster)
+		}
+	}
+}
+
+// isUnknownCluster reports whether the object at p starts to name a cluster that does not exist. An
+// object may keep the name of a cluster that was deleted. class is the index of these references.
+func (tx *txn) isUnknownCluster(cluster intent.Path, class state.Index, p intent.Path) bool {
+	return tx.next.Get(cluster) == nil && !slices.Contains(slices.Collect(tx.base.Lookup(class, string(cluster))), p)
+}
+
+// checkUnreferenced refuses to delete an object that others refer to, except a cluster. A client of another project
+// does not count: while its group is missing, it is like a client whose app is placed nowhere.
+func (tx *txn) checkUnreferenced(c state.Change) error {
+	if err := tx.checkRouteReferences(c.Path); err != nil {
+		return err
+	}
+	var class state.Index
+	var reason string
+	switch c.Path.Kind() {
+	case intent.KindGroup:
+		class, reason = state.ByClientGroup, "has an app of this group as its client: delete that first"
+	case intent.KindLogicalCloud:
+		class, reason = state.ByLogicalCloud, "names this logical cloud: delete it first, or give it another one"
+	default:
+		return nil
+	}
+	for p := range tx.next.Lookup(class, string(c.Path)) {
+		if class != state.ByClientGroup || p.Project() == c.Path.Project() {
+			return intent.Errorf(intent.Conflict, "the %s %s %s", p.Kind().Noun(), p, reason)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,127 @@
+package rules
+
+import (
+	"crypto/sha256"
+	"encoding/binary"
+	"maps"
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// allocateVIPs releases the addresses of hosts that no longer need them, then allocates
+// addresses for new hosts. With an error it returns the object that got no address.
+func (tx *txn) allocateVIPs() (intent.Path, error) {
+	paths := tx.pathsWithHosts()
+	for _, p := range paths {
+		if host := hostWithVIP(tx.base, p); host != "" && !tx.next.NeedsVIP(host) {
+			tx.SetVIP(host, intent.VIP{})
+		}
+	}
+	tx.allocateWantedVIPs()
+	for _, p := range paths {
+		host := hostWithVIP(tx.next, p)
+		if host == "" || tx.next.VIP(host).V4.IsValid() {
+			continue
+		}
+		vip, err := tx.chooseVIP(host)
+		if err != nil {
+			return p, err
+		}
+		tx.setVIP(host, vip)
+	}
+	tx.shareVIPs()
+	return "", nil
+}
+
+// pathsWithHosts returns the objects whose hosts may have changed, in path order. A default global name
+// contains the namespace of the group.
+func (tx *txn) pathsWithHosts() (paths []intent.Path) {
+	for _, c := range tx.Changes() {
+		switch kind := c.Path.Kind(); {
+		case kind == intent.KindInbound || kind == intent.KindOutbound:
+			paths = append(paths, c.Path)
+		case kind == intent.KindGroup && tx.base.Namespace(c.Path) != tx.next.Namespace(c.Path):
+			for o := range tx.next.List(intent.KindInbound, c.Path) {
+				paths = append(paths, o.Path)
+			}
+		}
+	}
+	slices.Sort(paths)
+	return slices.Compact(paths)
+}
+
+// hostWithVIP is [state.Set.HostWithVIP] for an object that may not exist.
+func hostWithVIP(set *state.Set, p intent.Path) string {
+	if o := set.Get(p); o != nil {
+		return set.HostWithVIP(o)
+	}
+	return ""
+}
+
+// shareVIPs counts the addresses of a new outbound's host as allocated even if another outbound has them already.
+// A rollout then reserves them, and keeps them if the other one, which may be another project's, is deleted.
+func (tx *txn) shareVIPs() {
+	for _, c := range tx.Changes() {
+		if c.New == nil || c.Path.Kind() != intent.KindOutbound {
+			continue
+		}
+		if host := tx.next.HostWithVIP(c.New); host != "" && (c.Old == nil || tx.base.HostWithVIP(c.Old) != host) {
+			tx.setVIP(host, tx.next.VIP(host))
+		}
+	}
+}
+
+// allocateWantedVIPs gives new hosts the addresses that their intents had in another store,
+// as far as they are free.
+func (tx *txn) allocateWantedVIPs() {
+	for _, p := range slices.Sorted(maps.Keys(tx.wantedVIPs)) {
+		host, vip := hostWithVIP(tx.next, p), tx.wantedVIPs[p]
+		if host == "" || tx.next.VIP(host).V4.IsValid() {
+			continue
+		}
+		if _, isReserved := tx.reservedVIP(host); !isReserved && tx.next.IsFreeVIP(vip) {
+			tx.setVIP(host, vip)
+		}
+	}
+}
+
+// setVIP stores the addresses of a host.
+func (tx *txn) setVIP(host string, vip intent.VIP) {
+	if tx.allocatedVIPs == nil {
+		tx.allocatedVIPs = map[string]intent.VIP{}
+	}
+	tx.allocatedVIPs[host] = vip
+	tx.SetVIP(host, vip)
+}
+
+// chooseVIP returns the addresses for a new host: those that a rollout has reserved, or the first free ones from
+// a hash of the host. Two stores with the same hosts therefore agree on their addresses, except after a collision.
+func (tx *txn) chooseVIP(host string) (intent.VIP, error) {
+	if vip, isReserved := tx.reservedVIP(host); isReserved {
+		return vip, nil
+	}
+	usable := state.VIPRangeSize(tx.next.Settings()) - 2 // without the network and broadcast addresses
+	sum := sha256.Sum256([]byte(host))
+	first := binary.BigEndian.Uint32(sum[:]) % usable
+	for i := range usable {
+		if vip := tx.next.VIPAt(1 + (first+i)%usable); tx.next.IsFreeVIP(vip) {
+			return vip, nil
+		}
+	}
+	return intent.VIP{}, intent.Errorf(intent.Conflict, "no virtual address is left in %s: delete inbound or outbound intents, or give the store a larger range", tx.next.Settings().VIPv4)
+}
+
+// reservedVIP returns the addresses that a host has on the clusters of a rollout.
+func (tx *txn) reservedVIP(host string) (vip intent.VIP, isReserved bool) {
+	if vip, isReserved = tx.reservedVIPs[host]; isReserved {
+		return vip, true
+	}
+	for _, o := range tx.base.ActiveRollouts() {
+		if vip, isReserved = o.Spec.(*intent.RolloutSpec).ReservedVIPs[host]; isReserved {
+			break
+		}
+	}
+	return vip, isReserved
+}

@@ -1,0 +1,57 @@
+package state
+
+import (
+	"slices"
+	"time"
+)
+
+// A Chunk is a part of an encoded outcome that is too large for one log entry, such as that of a restore.
+// The Set keeps the chunks, and applies the outcome when the last one arrives.
+type Chunk struct {
+	ID     string    `json:"id"`     // random, and the same for all chunks of an outcome
+	Number int       `json:"number"` // counts from 0
+	IsLast bool      `json:"last,omitempty"`
+	Data   []byte    `json:"data"`
+	At     time.Time `json:"at,omitzero"` // when the chunk was applied
+}
+
+// chunkTimeout is how long a Set keeps a chunk whose outcome is incomplete.
+const chunkTimeout = 30 * time.Minute
+
+// applyChunk stores a chunk, or applies the outcome that it completes. The error is [ErrStale] if an
+// earlier chunk is missing.
+func (s *Set) applyChunk(c Chunk, at time.Time) (*Set, Result, error) {
+	next, unchanged := s.withoutCaches(), Result{Revision: s.revision}
+	if !c.IsLast {
+		c.At = NormalizeTime(at)
+		next.chunks = append(slices.Clip(s.chunks), c)
+		return next, unchanged, nil
+	}
+
+	var parts [][]byte
+	next.chunks = nil
+	for _, earlier := range s.chunks {
+		switch {
+		case earlier.ID != c.ID:
+			next.chunks = append(next.chunks, earlier)
+		case earlier.Number == len(parts):
+			parts = append(parts, earlier.Data)
+		}
+	}
+	if len(parts) != c.Number {
+		return next, unchanged, ErrStale
+	}
+	outcome, err := DecodeOutcome(slices.Concat(append(parts, c.Data)...), s.format)
+	if err != nil {
+		return s, unchanged, err
+	}
+	return next.Apply(outcome, at)
+}
+
+// dropExpiredChunks frees the chunks of proposers that have given up, in a Set that is being built.
+func (s *Set) dropExpiredChunks(now time.Time) {
+	isExpired := func(c Chunk) bool { return now.Sub(c.At) > chunkTimeout }
+	if slices.ContainsFunc(s.chunks, isExpired) {
+		s.chunks = slices.DeleteFunc(slices.Clone(s.chunks), isExpired)
+	}
+}

@@ -1,0 +1,199 @@
+package state
+
+import (
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent"
+)
+
+var (
+	// ErrStale means that an outcome was not applied, because its precondition no longer holds.
+	ErrStale = errors.New("another write has changed the state on which this write depends")
+
+	// ErrUnknownFormat means that a newer release wrote a log entry.
+	ErrUnknownFormat = errors.New("log entry of an unknown format: this node runs an older release than the one that wrote it")
+)
+
+// Outcome is one entry of the replicated log: the effect of a write that has been decided. The zero value
+// changes nothing. The json tags are part of the store's format.
+type Outcome struct {
+	Precondition
+
+	// Writes contains the keys that the outcome changes. The preconditions of later outcomes are compared with them.
+	Writes Keys `json:"writes,omitempty"`
+
+	// Revision and At are provisional: [Set.Apply] replaces them in the objects if other outcomes commit first.
+	// Revision is 0 if the outcome creates no revision.
+	Revision intent.Revision `json:"revision,omitempty"`
+	At       time.Time       `json:"at"`
+	By       string          `json:"by,omitempty"` // the author, for the history
+
+	Objects []StoredObject `json:"objects,omitempty"` // an object without a body is deleted
+	VIPs    []StoredVIP    `json:"vips,omitempty"`    // a zero VIP releases the host's addresses
+
+	ResetClusters   []intent.Path           `json:"resetClusters,omitempty"` // their status is deleted
+	Tombstones      []Tombstone             `json:"tombstones,omitempty"`
+	Claim           *intent.ClaimStatus     `json:"claim,omitempty"`
+	Acknowledgments []intent.Acknowledgment `json:"acknowledgments,omitempty"`
+
+	RetiredAuthorities *[]string        `json:"retiredAuthorities,omitempty"`
+	Lease              *LeaseChange     `json:"lease,omitempty"`
+	Receipt            *Receipt         `json:"receipt,omitempty"`
+	Settings           *intent.Settings `json:"settings,omitempty"`
+	Fork               *Fork            `json:"fork,omitempty"`
+
+	// The store proposes these fields itself.
+	StoreID        string        `json:"storeId,omitempty"` // applies only if the store has no ID yet
+	Format         intent.Format `json:"format,omitempty"`  // raises the store's format
+	Chunk          *Chunk        `json:"chunk,omitempty"`
+	RequestsDigest bool          `json:"requestsDigest,omitempty"` // each member computes its [Set.Digest] at this entry
+
+	// TraceParent is the W3C trace context of the write, or "" if the trace is not sampled.
+	TraceParent string `json:"traceparent,omitempty"`
+}
+
+// isEmpty reports whether the outcome of a write changes nothing.
+func (o *Outcome) isEmpty() bool {
+	return len(o.Writes) == 0 && len(o.Acknowledgments) == 0 && o.Lease == nil
+}
+
+// Encode returns the outcome as a log entry for a store at a format: one byte for the format, followed by CBOR.
+func (o *Outcome) Encode(f intent.Format) ([]byte, error) {
+	data, err := intent.CBOREncoding.Marshal(o)
+	if err != nil {
+		return nil, fmt.Errorf("encode outcome: %w", err)
+	}
+	// An upgrade has the new format itself, so that a member which can't read that format stops here.
+	return append([]byte{byte(max(f, o.Format))}, data...), nil
+}
+
+// DecodeOutcome decodes a log entry of any format up to newest. The error is [ErrUnknownFormat] if a newer
+// release wrote the entry. An unknown field is an error too, because a node that ignored it would diverge.
+func DecodeOutcome(entry []byte, newest intent.Format) (*Outcome, error) {
+	if len(entry) == 0 || intent.Format(entry[0]) < OldestFormat || intent.Format(entry[0]) > newest {
+		return nil, ErrUnknownFormat
+	}
+	o := &Outcome{}
+	if err := intent.CBORDecoding.Unmarshal(entry[1:], o); err != nil {
+		return nil, fmt.Errorf("decode outcome: %w", err)
+	}
+	return o, nil
+}
+
+// Result describes an applied outcome.
+type Result struct {
+	Revision intent.Revision // of the Set after the outcome
+	Changes  []Change        // in the order of the outcome's objects
+	Lease    *intent.Lease   // that was granted or renewed
+}
+
+// Apply returns the Set after an outcome. appendedAt is the time at which the leader appended the outcome to the
+// log. The result depends only on the arguments. The caller must not modify the outcome afterwards.
+//
+// If the error is [ErrStale], or an [intent.Error] about a lease, no part of the outcome was applied. After any
+// other error the node must stop.
+func (s *Set) Apply(o *Outcome, appendedAt time.Time) (*Set, Result, error) {
+	unchanged := Result{Revision: s.revision}
+	switch {
+	case o.Chunk != nil:
+		return s.applyChunk(*o.Chunk, appendedAt)
+	case !s.meets(o.Precondition):
+		return s, unchanged, ErrStale
+	case o.isEmpty():
+		return s.withIdentity(o.StoreID, o.Format), unchanged, nil
+	}
+
+	at := o.At
+	if at.After(appendedAt) || o.Lease != nil { // one clock decides when leases expire
+		at = appendedAt
+	}
+	tx := begin(s, at)
+	if o.Revision != 0 {
+		tx.next.revision = max(s.revision+1, o.Revision)
+	}
+	lease, err := tx.applyLease(o.Lease)
+	if err != nil {
+		return s, unchanged, err
+	}
+	changes, err := tx.apply(o)
+	if err != nil {
+		return s, unchanged, err
+	}
+	if len(tx.copied) == 0 { // all reports were outdated
+		return s, unchanged, nil
+	}
+	tx.next.staged = s.staged.after(o)
+	return tx.next, Result{Revision: tx.next.revision, Changes: changes, Lease: lease}, nil
+}
+
+// apply writes everything in an outcome except its lease.
+func (tx *Txn) apply(o *Outcome) ([]Change, error) {
+	for _, stored := range o.Objects {
+		tx.replace(stored.Path, tx.stamp(stored.Body, o))
+	}
+	for _, v := range o.VIPs {
+		tx.SetVIP(v.Host, v.VIP)
+	}
+	for _, cluster := range o.ResetClusters {
+		tx.resetStatus(cluster)
+	}
+	for _, t := range o.Tombstones {
+		tx.PutTombstone(t)
+	}
+	for _, a := range o.Acknowledgments {
+		tx.acknowledge(a)
+	}
+	if o.Claim != nil {
+		tx.PutClaim(o.Claim)
+	}
+	if o.RetiredAuthorities != nil {
+		tx.next.retiredAuthorities = *o.RetiredAuthorities
+	}
+	if o.Settings != nil {
+		tx.applySettings(*o.Settings)
+	}
+
+	changes := tx.Changes()
+	tx.recordUsage(changes)
+	tx.recordHistory(o.By, changes)
+	if o.Fork != nil {
+		if err := tx.applyFork(o.Fork); err != nil {
+			return nil, err
+		}
+	}
+	if o.Receipt != nil {
+		tx.applyReceipt(*o.Receipt)
+	}
+	if len(o.Writes) > 0 {
+		writable(tx, &tx.next.recent.bySequence)
+		tx.next.recent.append(o.Writes)
+	}
+	tx.next.dropExpiredChunks(tx.next.at)
+	return changes, nil
+}
+
+// stamp returns a copy of an outcome's object with the revision and the time of the commit, or nil for nil.
+func (tx *Txn) stamp(decided *intent.Object, o *Outcome) *intent.Object {
+	if decided == nil {
+		return nil
+	}
+	stamped, old := *decided, tx.base.Get(decided.Path)
+	m := &stamped.Metadata
+	m.ResourceVersion, m.UpdatedAt = tx.next.revision.String(), tx.next.at
+	if old == nil && m.CreatedAt.Equal(o.At) {
+		m.CreatedAt = tx.next.at
+	}
+
+	if spec, ok := decided.Spec.(*intent.RolloutSpec); ok {
+		r := *spec
+		r.Progress = r.Progress.Committed(uint64(o.Revision), uint64(tx.next.revision), tx.next.at)
+		if IsActiveRollout(decided) && r.Resolved == nil { // see withoutKnownChange
+			known := old.Spec.(*intent.RolloutSpec)
+			r.Ops, r.Resolved = known.Ops, known.Resolved
+		}
+		stamped.Spec = &r
+	}
+	return &stamped
+}

@@ -1,0 +1,175 @@
+package state
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+
+	"github.com/meshwright/meshwright/api/intent"
+)
+
+// Log is a replicated log of outcomes.
+type Log interface {
+	// Set returns this node's current Set.
+	Set() *Set
+
+	// Barrier waits until Set contains everything that was committed before the call.
+	Barrier(context.Context) error
+
+	// Propose commits an outcome, and returns once this node has applied it. The error is that of
+	// [Set.Apply], [intent.ErrUnavailable] or [intent.ErrUnknownOutcome].
+	Propose(context.Context, *Outcome) (Result, error)
+}
+
+// A DecideFunc decides a write from a Set. It may be called several times, and must read the state only
+// through its argument. A nil outcome commits nothing and needs no quorum, which suits a dry run.
+type DecideFunc func(*Set) (*Outcome, error)
+
+// Updater is a store that can be written. See [Writer.Update].
+type Updater interface {
+	Update(context.Context, Priority, DecideFunc) (Result, error)
+}
+
+// Priority orders conflicting writes on one node. A write never waits for a write of lower priority.
+type Priority int
+
+// The priorities.
+const (
+	TenantPriority Priority = iota
+	NormalPriority
+	UrgentPriority
+)
+
+// maxAttempts limits how often a write without a deadline is decided.
+const maxAttempts = 1000
+
+// A Writer commits the writes of one node with optimistic concurrency control.
+type Writer struct {
+	log Log
+
+	mu    sync.Mutex     // guards queue and the reads of its writes
+	queue []*queuedWrite // the writes that have met a conflict, oldest first
+}
+
+// NewWriter returns a Writer for a log. A node needs exactly one.
+func NewWriter(log Log) *Writer { return &Writer{log: log} }
+
+// Update calls decide with the current Set, and commits the outcome. If another write changes
+// something that decide has read, Update starts again. Successful and rejected writes are linearizable.
+//
+// The error is that of decide, of ctx, or of [Log.Propose]. Unless it is [intent.ErrUnknownOutcome], nothing has changed.
+func (w *Writer) Update(ctx context.Context, priority Priority, decide DecideFunc) (Result, error) {
+	write := &queuedWrite{priority: priority}
+	defer w.dequeue(write)
+
+	hasCaughtUp := false
+	for range maxAttempts {
+		set := w.log.Set().WithReadSet()
+		outcome, err := decide(set)
+		precondition := Precondition{Sequence: set.recent.sequence, Reads: set.reads.close()}
+
+		switch {
+		case ctx.Err() != nil: // an interrupted decision may be incomplete
+			return Result{}, ctx.Err()
+		case err == nil && outcome == nil:
+			return Result{Revision: set.revision}, nil
+		case err == nil && !outcome.isEmpty():
+			outcome.Precondition = precondition
+			if result, err := w.commit(ctx, write, outcome); !errors.Is(err, ErrStale) {
+				return result, err
+			}
+		case hasCaughtUp:
+			return Result{Revision: set.revision}, err
+		default: // there is nothing to commit, but this node may have missed a write
+			if err := w.log.Barrier(ctx); err != nil {
+				return Result{}, errors.Join(intent.ErrUnavailable, err)
+			}
+			hasCaughtUp = true
+			if current := w.log.Set(); current.meets(precondition) {
+				return Result{Revision: current.revision}, err
+			}
+		}
+	}
+	return Result{}, fmt.Errorf("%w: %w", intent.ErrUnavailable, ErrStale)
+}
+
+// commit proposes an outcome. If the outcome is stale, commit returns when it is the write's turn to be decided again.
+func (w *Writer) commit(ctx context.Context, write *queuedWrite, outcome *Outcome) (Result, error) {
+	if err := w.awaitTurn(ctx, write, outcome); err != nil {
+		return Result{}, err
+	}
+	if w.log.Set().meets(outcome.Precondition) { // otherwise the log entry would be wasted
+		switch result, err := w.log.Propose(ctx, outcome); {
+		case errors.Is(err, ErrStale):
+		case err == nil, errors.Is(err, intent.ErrUnavailable), errors.Is(err, intent.ErrUnknownOutcome), errors.As(err, new(*intent.Error)):
+			return result, err
+		default:
+			return result, errors.Join(intent.ErrUnknownOutcome, err)
+		}
+	}
+	w.enqueue(write, outcome.Reads)
+	return Result{}, cmp.Or(w.awaitTurn(ctx, write, outcome), ErrStale)
+}
+
+// A queuedWrite keeps later writes on its node from changing the keys that it reads.
+type queuedWrite struct {
+	priority Priority
+	reads    Keys
+	done     chan struct{} // nil until the write is in the queue
+}
+
+// awaitTurn waits for the queued writes that an outcome would invalidate.
+func (w *Writer) awaitTurn(ctx context.Context, write *queuedWrite, outcome *Outcome) error {
+	for {
+		blocker := w.findBlocker(write, outcome.Writes)
+		if blocker == nil {
+			return nil
+		}
+		w.enqueue(write, outcome.Reads)
+		select {
+		case <-blocker.done:
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+}
+
+// findBlocker returns the last write ahead of another that reads one of the keys, or nil.
+func (w *Writer) findBlocker(write *queuedWrite, keys Keys) *queuedWrite {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	ahead := w.queue
+	if i := slices.Index(ahead, write); i >= 0 {
+		ahead = ahead[:i]
+	}
+	for _, other := range slices.Backward(ahead) {
+		if other.priority >= write.priority && other.reads.intersects(keys) {
+			return other
+		}
+	}
+	return nil
+}
+
+// enqueue adds a write to the queue. A write that is already queued keeps its place.
+func (w *Writer) enqueue(write *queuedWrite, reads Keys) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	write.reads = reads
+	if write.done == nil {
+		write.done = make(chan struct{})
+		w.queue = append(w.queue, write)
+	}
+}
+
+func (w *Writer) dequeue(write *queuedWrite) {
+	if write.done == nil {
+		return
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.queue = slices.DeleteFunc(w.queue, func(other *queuedWrite) bool { return other == write })
+	close(write.done)
+}
