@@ -46,7 +46,7 @@ func ChangesOf(transactions []state.Transaction) []state.Change {
 // A finder collects the units that have to be generated again after some changes.
 type finder struct {
 	units    map[intent.Path]bool
-	groups   map[intent.Path]bool // whose placements may have changed
+	groups   map[intent.Path]bool // all of whose units are affected
 	clusters map[intent.Path]bool // whose records changed, so that all their units are affected
 	touched  map[intent.Path]bool // clusters that were added, removed or changed
 
@@ -64,8 +64,10 @@ func newFinder(old, next *state.Set, changes []state.Change) finder {
 		case intent.KindCluster:
 			labels = append(labels, f.addCluster(old, next, c)...)
 		case intent.KindGroup:
-			if c.Old == nil || c.New == nil || !reflect.DeepEqual(c.Old.Spec, c.New.Spec) {
+			if c.Old == nil || c.New == nil {
 				f.groups[c.Path] = true
+			} else {
+				f.addEditedGroup(old, next, c.Path)
 			}
 		case intent.KindOutbound, intent.KindIstioResource, intent.KindGeneratorResult, intent.KindRetention:
 			f.units[c.Path] = true
@@ -168,6 +170,72 @@ func (f *finder) addGroup(old, next *state.Set, group intent.Path) {
 			f.units[client.Inbound()] = true
 		}
 	}
+}
+
+// addEditedGroup adds the units that depend on the difference between two versions of a group.
+func (f *finder) addEditedGroup(old, next *state.Set, group intent.Path) {
+	if old.Get(group) == nil || next.Get(group) == nil {
+		f.groups[group] = true
+		return
+	}
+	was, is := old.Get(group).Spec.(*intent.GroupSpec), next.Get(group).Spec.(*intent.GroupSpec)
+	if reflect.DeepEqual(was, is) {
+		return
+	}
+	oldShared, oldApps := splitByApp(*was)
+	newShared, newApps := splitByApp(*is)
+	if !reflect.DeepEqual(oldShared, newShared) {
+		f.groups[group] = true
+		return
+	}
+
+	f.add(group)
+	f.addGroupsInSameNamespace(old, next, group)
+	for app, units := range unitsByApp(next, group) { // an intent that differs in old has a change of its own
+		if !reflect.DeepEqual(oldApps[app], newApps[app]) {
+			f.add(units...)
+		}
+	}
+}
+
+// appSettings holds the fields of a group that apply to one app.
+type appSettings struct {
+	placement intent.Placement
+	account   string
+}
+
+// splitByApp separates the group-wide fields from the settings of each app.
+func splitByApp(spec intent.GroupSpec) (shared intent.GroupSpec, apps map[string]appSettings) {
+	apps = map[string]appSettings{}
+	for app, account := range spec.ServiceAccounts {
+		apps[app] = appSettings{account: account}
+	}
+	for _, p := range spec.Placements {
+		apps[p.App] = appSettings{p, spec.ServiceAccounts[p.App]}
+	}
+	spec.Placements, spec.ServiceAccounts = nil, nil
+	return spec, apps
+}
+
+// unitsByApp returns the units in which each app of a group is the server or a caller.
+func unitsByApp(set *state.Set, group intent.Path) map[string][]intent.Path {
+	units := map[string][]intent.Path{}
+	add := func(app string, unit intent.Path) { units[app] = append(units[app], unit) }
+	for o := range set.List(intent.KindInbound, group) {
+		add(o.Spec.(*intent.InboundSpec).App, o.Path)
+	}
+	for o := range set.List(intent.KindOutbound, group) {
+		add(o.Spec.(*intent.OutboundSpec).App, o.Path)
+	}
+	for o := range set.List(intent.KindClient, group) {
+		if intent.ClientGroup(o) == group {
+			add(o.Spec.(*intent.ClientSpec).App, o.Path.Inbound())
+		}
+	}
+	for client := range set.CrossGroupClients(group) {
+		add(set.Get(client).Spec.(*intent.ClientSpec).App, client.Inbound())
+	}
+	return units
 }
 
 // addRelatedUnits adds the units that depend on each other: inbounds whose services have
