@@ -20,6 +20,7 @@ func (c *comparison) callChanges(ctx context.Context) ([]response.CallChange, er
 			return out, err
 		}
 	}
+	matchMovedCalls(before, after)
 	all := maps.Clone(before.calls)
 	maps.Copy(all, after.calls)
 	identities := map[callKey]int{}
@@ -37,6 +38,40 @@ func (c *comparison) callChanges(ctx context.Context) ([]response.CallChange, er
 		}
 	}
 	return out, nil
+}
+
+// matchMovedCalls gives each call in before the key that it has in after, if the keys differ only in the groups
+// of the apps. Proxies identify a call by its caller and host, wherever the intents are stored.
+func matchMovedCalls(before, after *survey) {
+	removed := before.callsMissingFrom(after)
+	for ungrouped, added := range after.callsMissingFrom(before) {
+		if len(added) != 1 || len(removed[ungrouped]) != 1 {
+			continue
+		}
+		was, is := removed[ungrouped][0], added[0]
+		call := before.calls[was]
+		call.intent = after.calls[is].intent
+		delete(before.calls, was)
+		before.calls[is], before.nodes[is.from] = call, after.nodes[is.from]
+	}
+}
+
+// callsMissingFrom returns the keys of the calls that other lacks, indexed by the key without groups.
+func (s *survey) callsMissingFrom(other *survey) map[callKey][]callKey {
+	withoutGroup := func(node string) string { return strings.TrimPrefix(node, string(s.nodes[node].Group)) }
+	missing := map[callKey][]callKey{}
+	for key := range s.calls {
+		if other.calls[key] != nil {
+			continue
+		}
+		ungrouped := key
+		ungrouped.to = withoutGroup(key.to)
+		if key.identity != "" { // otherwise only the group tells the callers of two namespaces apart
+			ungrouped.from = withoutGroup(key.from)
+		}
+		missing[ungrouped] = append(missing[ungrouped], key)
+	}
+	return missing
 }
 
 func (k callKey) compare(other callKey) int {

@@ -116,3 +116,23 @@ func TestCompareIdentities(t *testing.T) {
 		}
 	}
 }
+
+func TestCompareMoveToAnotherGroup(t *testing.T) {
+	for method, want := range map[string][]string{
+		"GET":  nil,
+		"POST": {"g1/client on edge/c1 calls svc0.shop.mesh.internal:8080 differently. Now: POST / is allowed. Before: GET / is allowed."},
+	} {
+		store, moved := fleettest.Fleet(t, 2), fleettest.InboundPath(1, 0)
+		store.MustApply(t, fleettest.GroupOps(t, 1, fleettest.GroupSpec("shop", 0, 1))...)
+		old, next, changes := store.MustChange(t, fleettest.RemoveOp(fleettest.InboundPath(0, 0)),
+			fleettest.PutOp(t, moved, fleettest.InboundSpec(0)), fleettest.PutOp(t, moved+"/clients/c", fleettest.ClientSpec()),
+			fleettest.PutOp(t, moved+"/clients/c/access-points/ap", fleettest.AccessPointSpec(method)))
+		var got []string
+		for _, c := range must(Compare(t.Context(), old, next, changes, nil)) {
+			got = append(got, c.Text)
+		}
+		if diff := cmp.Diff(want, got); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", method, diff)
+		}
+	}
+}
