@@ -273,6 +273,29 @@ func TestRetainedRoutes(t *testing.T) {
 	}
 }
 
+func TestRenameWarning(t *testing.T) {
+	renamed := fleettest.InboundSpec(0)
+	renamed.ServiceName = "new"
+	for name, test := range map[string]struct {
+		replacement intent.Op
+		want        []string
+	}{
+		"another host": {
+			fleettest.PutOp(t, fleettest.InboundPath(0, 1), renamed),
+			[]string{"calls from edge/c1 to the old host svc0.shop.mesh.internal will fail: keep the old service until its callers use new.shop.mesh.internal"},
+		},
+		"another group": {fleettest.PutOp(t, fleettest.InboundPath(1, 0), fleettest.InboundSpec(0)), nil},
+		"other pods":    {fleettest.PutOp(t, fleettest.InboundPath(0, 1), fleettest.InboundSpec(1)), nil},
+	} {
+		m := fleettest.Fleet(t, 2)
+		m.MustApply(t, fleettest.GroupOps(t, 1, fleettest.GroupSpec("shop", 0, 1))...)
+		old, _, _ := m.MustChange(t, fleettest.RemoveOp(fleettest.InboundPath(0, 0)), test.replacement)
+		if got, err := retentionWarnings(m, old); err != nil || !slices.Equal(got, test.want) {
+			t.Errorf("%s: got %q and the error %v, want %q", name, got, err, test.want)
+		}
+	}
+}
+
 // TestRetainedRoutesOfRollouts checks that a server keeps the old routes from its step on, and the new ones after a rollback.
 func TestRetainedRoutesOfRollouts(t *testing.T) {
 	o := retentionOps{t}

@@ -69,6 +69,7 @@ func ValidateChanges(ctx context.Context, old, next *state.Set, changes []state.
 		}
 	}
 	warnings.add(unregisteredDomainWarnings(next, changes))
+	warnings.add(renameWarnings(old, next, changes))
 	warnings.add(retentionWarnings(next, changes))
 	return &ValidWrite{old: old, next: next, changes: changes, units: units, clustersOf: clustersOf, warnings: warnings}, nil
 }
