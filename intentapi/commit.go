@@ -40,7 +40,7 @@ func (r *request) readOptions(options *pipeline.Options) (err error) {
 	if options.DryRun, err = r.BoolParameter("dryRun"); err != nil {
 		return err
 	}
-	if options.Consent.ToAll, err = r.BoolParameter("confirm"); err != nil {
+	if options.Consent.ToAll, options.Consent.ToObjects, err = parseConfirm(r.Gin.Query("confirm")); err != nil {
 		return err
 	}
 	if options.Lease, err = r.readLease(); err != nil {

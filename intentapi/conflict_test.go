@@ -130,7 +130,7 @@ func TestClusterRecordContradictsIntent(t *testing.T) {
 	expectConfirmation := func(members, loss string) {
 		t.Helper()
 		n.games.put(201, service+"/clients/web", "", webClient)
-		diff(t, "losses", []any{loss}, n.root.put(200, mall, "?dryRun=true", members).member(t, "needsConfirmation"))
+		diff(t, "losses", []any{loss, "to confirm by name: --confirm=cluster/acme/mall"}, n.root.put(200, mall, "?dryRun=true", members).member(t, "needsConfirmation"))
 		n.root.put(409, mall, "", members)
 		n.root.put(200, mall, "?confirm=true", members)
 		n.games.must(204, "DELETE", service+"/clients/web", "")

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi"
@@ -13,9 +14,10 @@ import (
 )
 
 const (
-	shopPath   = clustersPath + "/edge-1"
-	basketOpen = "on acme/edge-1: anybody could call the pods with app=basket in shop, which lose authorization and mutual TLS"
-	shopEmpty  = "on acme/edge-1: no intent would be left"
+	shopPath    = clustersPath + "/edge-1"
+	basketOpen  = "on acme/edge-1: anybody could call the pods with app=basket in shop, which lose authorization and mutual TLS"
+	confirmShop = "to confirm by name: --confirm=cluster/acme/edge-1"
+	shopEmpty   = "on acme/edge-1: no intent would be left"
 )
 
 // shopRecord returns the record of edge-1 with labels, which are members of a JSON object.
@@ -63,7 +65,8 @@ func withParameter(url, parameter string) string {
 func TestGuardedWrites(t *testing.T) {
 	type write struct{ method, url, body, header string }
 	const asJSON = "Content-Type: application/json"
-	mistyped, both := shopRecord(`"tier":"shpo"`), []string{shopEmpty, basketOpen}
+	mistyped, both := shopRecord(`"tier":"shpo"`), []string{shopEmpty, basketOpen, confirmShop}
+	confirmBasket := "to confirm by name: --confirm=" + document.QualifiedName(inboundPath)
 	relabeled := strings.Replace(inboundBody, "app=basket", "app=bakset", 1)
 	// earlier stores a mistake and corrects it. It returns the revision that had the mistake.
 	earlier := func(s *server) string {
@@ -82,19 +85,19 @@ func TestGuardedWrites(t *testing.T) {
 		"registration": {func(*server) write { return write{"POST", shopPath + "/bundle", mistyped, asJSON} }, both},
 		"rollout": {func(*server) write {
 			return write{"PUT", groupPath + withStrategy(`{"waves":[{"percent":100}]}`), groupSelecting(`"tier":"shpo"`), asJSON}
-		}, both},
+		}, []string{shopEmpty, basketOpen, confirmBasket}},
 		"transaction": {func(*server) write {
 			return write{"POST", "/v2/transactions", `{"operations":[{"method":"DELETE","path":"` + accessPath + `"},{"method":"PUT","path":"` + inboundPath + `","body":` + relabeled + `}]}`, asJSON}
-		}, []string{basketOpen}},
+		}, []string{basketOpen, confirmBasket}},
 		"prune": {func(*server) write {
 			return write{"POST", "/v2/transactions", `{"operations":[{"method":"DELETE","path":"` + inboundPath + `","cascade":true,"prune":true}]}`, asJSON}
-		}, []string{"on acme/edge-1, acme/edge-2: no intent would be left", basketOpen}},
+		}, []string{"on acme/edge-1, acme/edge-2: no intent would be left", basketOpen, confirmBasket}},
 		"rollback": {func(s *server) write {
 			return write{"POST", inboundPath + "/rollback", `{"resourceVersion":"` + earlier(s) + `"}`, asJSON}
-		}, []string{basketOpen}},
+		}, []string{basketOpen, confirmBasket}},
 		"restore of a group": {func(s *server) write {
 			return write{"POST", groupPath + "/restore", `{"to":"` + earlier(s) + `"}`, asJSON}
-		}, []string{basketOpen}},
+		}, []string{basketOpen, confirmBasket}},
 		"restore of a backup": {func(s *server) write {
 			s.must(200, "PUT", shopPath+"?confirm=true", mistyped)
 			backup := s.raw("GET", "/v2/backup", "")
@@ -143,7 +146,7 @@ func TestGuardJudgesTheCommittedSet(t *testing.T) {
 	behind := s.store.Set()
 	s.must(200, "PUT", groupPath, groupSelecting(ringLabel))
 	store.paused.Store(behind)
-	diff(t, "a write that has become harmful", []string{shopEmpty, basketOpen}, s.do("PUT", shopPath, shopRecord(tierLabel)).losses(t))
+	diff(t, "a write that has become harmful", []string{shopEmpty, basketOpen, confirmShop}, s.do("PUT", shopPath, shopRecord(tierLabel)).losses(t))
 	store.paused.Store(behind)
 	s.must(200, "PUT", shopPath, shopRecord(ringLabel)) // it has become harmless
 }
@@ -169,5 +172,5 @@ func TestGuardDuringRollout(t *testing.T) {
 	s := start(t)
 	s.labeledFleet()
 	s.must(202, "PUT", groupPath+serverFirst, strings.Replace(groupSelecting(ringLabel), `"web":"web"`, `"web":"front"`, 1))
-	diff(t, "refusal", []string{shopEmpty, basketOpen}, s.do("PUT", shopPath, shopRecord(tierLabel)).losses(t))
+	diff(t, "refusal", []string{shopEmpty, basketOpen, confirmShop}, s.do("PUT", shopPath, shopRecord(tierLabel)).losses(t))
 }

@@ -34,6 +34,22 @@ func Name(p intent.Path) string {
 	return strings.TrimSpace(NounOf(p.Kind()).Singular + " " + FullName(p))
 }
 
+// QualifiedName returns the [Name] of an object as one word, such as "service/shop/prod/catalog".
+func QualifiedName(p intent.Path) string { return strings.Replace(Name(p), " ", "/", 1) }
+
+// ParseQualifiedName returns the path for a [QualifiedName] or a REST path. The object need not exist.
+func ParseQualifiedName(text string) (intent.Path, error) {
+	if word, name, _ := strings.Cut(text, "/"); word != "" {
+		noun, err := ParseNoun(word)
+		if err != nil {
+			return "", err
+		}
+		text = string(parseFullName(noun.Kind, strings.Split(name, "/")))
+	}
+	p, _, err := intent.ParsePath(text)
+	return p, err
+}
+
 // FullName returns the name that tells an object from all others of its kind. That of an intent is
 //
 //	PROJECT[/COMPOSITE-APP/VERSION]/GROUP[/TRAFFIC-GROUP]/SERVICE/CLIENT/ACCESS-POINT

@@ -15,12 +15,12 @@ import (
 
 // AddCluster returns the script for a cluster's site, with a new join token. It registers the
 // cluster with a record. Without one it keeps the cluster's record, or registers the default one.
-func (c *Client) AddCluster(ctx context.Context, cluster intent.Path, record *intent.Object, validFor time.Duration, confirm bool) (response.JoinToken, error) {
+func (c *Client) AddCluster(ctx context.Context, cluster intent.Path, record *intent.Object, validFor time.Duration, confirm string) (response.JoinToken, error) {
 	body := map[string]any{"spec": map[string]any{"validFor": validFor.String()}}
 	if record != nil {
 		body["cluster"] = record
 	}
-	return c.postForToken(ctx, string(cluster)+"/add", url.Values{"confirm": {strconv.FormatBool(confirm)}}, body)
+	return c.postForToken(ctx, string(cluster)+"/add", url.Values{"confirm": {confirm}}, body)
 }
 
 // CreateSharedToken returns a token for many sites, and their script.
@@ -61,8 +61,8 @@ func (c *Client) JoinRequests(ctx context.Context) (requests response.JoinReques
 
 // ApproveAgent approves the agent whose key has a fingerprint. With replace, a site that has a
 // shared token may take a registered cluster's name.
-func (c *Client) ApproveAgent(ctx context.Context, cluster intent.Path, key string, replace, confirm bool) error {
-	query := url.Values{"replace": {strconv.FormatBool(replace)}, "confirm": {strconv.FormatBool(confirm)}}
+func (c *Client) ApproveAgent(ctx context.Context, cluster intent.Path, key string, replace bool, confirm string) error {
+	query := url.Values{"replace": {strconv.FormatBool(replace)}, "confirm": {confirm}}
 	_, err := c.Do(ctx, Request{Method: http.MethodPost, Path: string(intent.JoinRequestPath(cluster, key)) + "/approve", Query: query})
 	return err
 }

@@ -35,7 +35,7 @@ type Operation struct {
 // Transaction is a list of operations that the server applies all or not at all.
 type Transaction struct {
 	Rollout string // the strategy in JSON, if clusters get the change in waves
-	Confirm bool   // as in WriteOptions
+	Confirm string // as in WriteOptions
 
 	operations []Operation
 	encoded    bytes.Buffer // the operations as JSON, separated by commas

@@ -12,7 +12,7 @@ import (
 // WriteOptions are the options that all writes have.
 type WriteOptions struct {
 	DryRun  bool
-	Confirm bool   // write even if that takes protection or routes from a cluster
+	Confirm string // the losses of protection or routes to accept: "true" for all, or a comma-separated list of objects
 	Rollout string // the strategy in JSON, if clusters get the change in waves
 }
 
@@ -53,11 +53,8 @@ func (c *Client) RestoreIntent(ctx context.Context, path intent.Path, moment str
 }
 
 func (c *Client) write(ctx context.Context, r Request, o WriteOptions) (result WriteResult, err error) {
-	query := newQuery(map[string]string{"rollout": o.Rollout})
+	query := newQuery(map[string]string{"rollout": o.Rollout, "confirm": o.Confirm})
 	r.Query = query
-	if o.Confirm {
-		query.Set("confirm", "true")
-	}
 	var answer any = &result
 	if o.DryRun {
 		query.Set("dryRun", "true")

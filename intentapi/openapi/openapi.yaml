@@ -191,7 +191,9 @@ components:
         Carry out the write even if it takes protection or routes from a cluster. Without it, such a write gets a 409
         of the type urn:meshwright:problem:unconfirmed, whose errors say who could then call what. A request that only
         deletes objects which it names needs no confirmation, and neither do the resources of EMCO's orchestrator.
-      schema: { type: boolean, default: false }
+        The value true accepts every loss. A comma-separated list of paths, or of full names such as service/shop/prod/catalog,
+        accepts only the losses of these objects, of the objects below them, and on these clusters. The objects need not exist.
+      schema: { type: string, default: 'false' }
     cascade:
       name: cascade
       in: query

@@ -16,7 +16,8 @@ import (
 
 // Consent says which losses the author of a write accepts.
 type Consent struct {
-	ToAll bool
+	ToAll     bool
+	ToObjects []intent.Path // see [traffic.Losses]; a restore needs ToAll
 
 	// IsImplied turns all losses into warnings. It is for requests that only delete objects which they name,
 	// and for EMCO's clients, which can't confirm.
@@ -30,18 +31,19 @@ func guardLosses(ctx context.Context, w *write) error {
 	if !isGuarded || w.Consent.ToAll {
 		return nil
 	}
-	losses, err := traffic.Losses(ctx, w.diff.Old, w.diff.New, w.diff.Changes, w.caller.CanSee)
+	report, err := traffic.Losses(ctx, w.diff.Old, w.diff.New, w.diff.Changes, w.Consent.ToObjects, w.caller.CanSee)
 	if err != nil {
 		return err
 	}
+	losses := report.Lines()
 	if w.command.Kind == rules.Restore {
-		losses = append(undoneWrites(w.diff, w.command.Backup), losses...)
+		losses = append(undoneWrites(w.diff, w.command.Backup), report.Effects...)
 	}
 
 	switch {
 	case len(losses) == 0:
 	case w.Consent.IsImplied:
-		w.warnings = append(w.warnings, losses...)
+		w.warnings = append(w.warnings, report.Effects...)
 	case w.DryRun:
 		w.losses = losses
 	default:

@@ -140,7 +140,8 @@ func TestDeletions(t *testing.T) {
 				if err == nil {
 					err = m.Apply(op)
 				}
-				losses, _ = traffic.Losses(t.Context(), old, m.Set(), old.ChangesTo(m.Set(), []intent.Path{op.Path}), nil)
+				report, _ := traffic.Losses(t.Context(), old, m.Set(), old.ChangesTo(m.Set(), []intent.Path{op.Path}), nil, nil)
+				losses = report.Effects
 			}
 			var refusal *intent.Error
 			switch {

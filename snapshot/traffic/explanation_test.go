@@ -143,7 +143,7 @@ func TestSuggestionsRevokeNothing(t *testing.T) {
 						t.Errorf("%s: with the document for %+v, %s", name, q, c.Text)
 					}
 				}
-				if losses := must(Losses(t.Context(), set, next, result.Changes, nil)); len(losses) > 0 {
+				if losses := must(Losses(t.Context(), set, next, result.Changes, nil, nil)); len(losses.Effects) > 0 {
 					t.Errorf("%s: the document for %+v needs a confirmation: %v", name, q, losses)
 				}
 			}

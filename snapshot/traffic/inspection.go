@@ -428,11 +428,19 @@ func (c *inspection) protectionOf(set *state.Set, t *target, cluster intent.Path
 	return p
 }
 
-// compare returns the losses of a target's pods on a cluster, and the intents that these are about.
-func (c *inspection) compare(t *target, cluster intent.Path) (found []loss, origins []intent.Path) {
+// compare returns the losses of a target's pods on a cluster, with their subjects and origins as in [losses.record].
+func (c *inspection) compare(t *target, cluster intent.Path) (found []loss, subjects, origins []intent.Path) {
 	before := c.protectionOf(c.old, t, cluster)
 	if len(before.policies) == 0 {
-		return nil, nil
+		return nil, nil, nil
+	}
+	for _, inbound := range before.inbounds {
+		if !c.isRetired(inbound) {
+			subjects = append(subjects, inbound.Path)
+		}
+	}
+	if len(before.inbounds) > 0 && len(subjects) == 0 {
+		return nil, nil, nil
 	}
 	found = before.lossesIn(c.protectionOf(c.next, t, cluster))
 	for i := range found {
@@ -440,6 +448,28 @@ func (c *inspection) compare(t *target, cluster intent.Path) (found []loss, orig
 	}
 	for _, o := range before.policies {
 		origins = append(origins, o.Origins...)
+		if len(before.inbounds) == 0 {
+			subjects = append(subjects, o.unit)
+		}
 	}
-	return found, origins
+	return found, subjects, origins
+}
+
+// isRetired reports whether a unit of the old Set, which may be nil, is a service that the write deletes together
+// with the placement of its app. The writer has then stated that the pods are gone, provided that the group keeps
+// other apps, no service selects the pods, and no group places the app in their namespace.
+func (c *inspection) isRetired(unit *intent.Object) bool {
+	if unit == nil || unit.Kind() != intent.KindInbound || c.next.Get(unit.Path) != nil {
+		return false
+	}
+	spec, namespace := unit.Spec.(*intent.InboundSpec), c.old.Namespace(unit.Path)
+	placesApp := func(group *intent.Object) bool {
+		return slices.ContainsFunc(group.Spec.(*intent.GroupSpec).Placements, func(p intent.Placement) bool { return p.App == spec.App })
+	}
+	group := c.next.Get(unit.Path.Group())
+	if group == nil || len(group.Spec.(*intent.GroupSpec).Placements) == 0 || placesApp(group) {
+		return false
+	}
+	isSelected := len(slices.Collect(c.next.InboundsSelecting(namespace, spec.AppLabel))) > 0
+	return !isSelected && !slices.ContainsFunc(slices.Collect(c.next.GroupsWithNamespace(namespace)), placesApp)
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
@@ -18,20 +19,42 @@ import (
 // maxLosses is the largest number of sentences that [Losses] returns, apart from the one that counts the rest.
 const maxLosses = 20
 
-// Losses returns a sentence for each way in which the changes between two Sets take protection from pods,
+// A LossReport describes the losses of a write.
+type LossReport struct {
+	Effects []string      // one sentence for each loss
+	Objects []intent.Path // consent to these objects covers all losses; nil if a loss is hidden from the reader
+}
+
+// Lines returns the effects, followed by the flag that confirms them.
+func (r LossReport) Lines() []string {
+	if len(r.Objects) == 0 {
+		return r.Effects
+	}
+	var names []string
+	for _, p := range r.Objects {
+		names = append(names, document.QualifiedName(p))
+	}
+	return append(slices.Clip(r.Effects), "to confirm by name: --confirm="+strings.Join(names, ","))
+}
+
+// Losses reports each way in which the changes between two Sets take protection from pods,
 // displace an intent by a conflict, cut calls that need sidecars, or leave clusters without intents.
-// Pods are taken to keep running wherever policies have selected them.
+// Pods are taken to keep running wherever policies have selected them, unless their service is retired.
+// A loss is omitted if its cluster, or every intent that it is about, is at or below a consented path.
 // Clusters that a rollout has reached, or will reach, are also judged with its change. The sentences name
 // only the intents and clusters that canSee allows; nil allows all.
 // It fails only if ctx ends.
-func Losses(ctx context.Context, old, next *state.Set, changes []state.Change, canSee func(cluster intent.Path, intents ...intent.Path) bool) ([]string, error) {
+func Losses(ctx context.Context, old, next *state.Set, changes []state.Change, consented []intent.Path, canSee func(cluster intent.Path, intents ...intent.Path) bool) (LossReport, error) {
 	if !slices.ContainsFunc(changes, mayCauseLoss) {
-		return nil, nil
+		return LossReport{}, nil
 	}
 	if canSee == nil {
 		canSee = func(intent.Path, ...intent.Path) bool { return true }
 	}
-	found := &losses{canSee: canSee, clusters: map[loss][]intent.Path{}}
+	found := &losses{canSee: canSee, consented: consented, changed: map[intent.Path]bool{}, clusters: map[loss][]intent.Path{}, objects: map[intent.Path]bool{}}
+	for _, c := range changes {
+		found.changed[c.Path] = true
+	}
 	found.add(ctx, old, next, changes, func(intent.Path) bool { return true })
 	for _, o := range old.ActiveRollouts() {
 		if old.MayDependOn(o) || !slices.Contains(next.ActiveRollouts(), o) {
@@ -39,9 +62,13 @@ func Losses(ctx context.Context, old, next *state.Set, changes []state.Change, c
 		}
 	}
 	if err := ctx.Err(); err != nil {
-		return nil, err
+		return LossReport{}, err
 	}
-	return found.sentences(old), nil
+	report := LossReport{Effects: found.sentences(old)}
+	if len(found.clusters[hiddenLoss]) == 0 {
+		report.Objects = sortedKeys(found.objects)
+	}
+	return report, nil
 }
 
 // mayCauseLoss is false for a new cluster, which has nothing to lose. Only through a shared DNS zone
@@ -56,6 +83,7 @@ type loss struct {
 	namespace string // of the pods; "" if the loss is not about pods
 	selector  string // of the pods; "" for all
 	closing   string
+	about     intent.Path // the client or raw policy, if the loss is about only one of the pods' intents
 }
 
 // hiddenLoss stands for all losses that the reader may not know.
@@ -63,16 +91,41 @@ var hiddenLoss = loss{opening: "intents that you may not read lose their effect"
 
 // losses collects the clusters of each loss.
 type losses struct {
-	canSee   func(cluster intent.Path, intents ...intent.Path) bool
+	canSee    func(cluster intent.Path, intents ...intent.Path) bool
+	consented []intent.Path
+	changed   map[intent.Path]bool // the objects that the write changes
+
 	clusters map[loss][]intent.Path // in path order
+	objects  map[intent.Path]bool   // that still need consent
 }
 
-// record adds a loss that concerns some intents on some clusters, which are in path order.
-func (l *losses) record(found loss, origins, clusters []intent.Path) {
+// record adds a loss on some clusters, which are in path order. Subjects are the intents that the loss is
+// about, and origins are the intents that its sentence may reveal.
+func (l *losses) record(found loss, subjects, origins, clusters []intent.Path) {
 	if !l.canSee("", origins...) && slices.ContainsFunc(clusters, func(cluster intent.Path) bool { return !l.canSee(cluster, origins...) }) {
-		found = hiddenLoss
+		// Consent by name does not apply, because it would let the writer probe for hidden names.
+		l.clusters[hiddenLoss] = state.UniteClusters(l.clusters[hiddenLoss], clusters)
+		return
+	}
+	if found.about != "" {
+		subjects, found.about = []intent.Path{found.about}, ""
+	}
+	subjects, clusters = l.withoutConsented(subjects), l.withoutConsented(clusters)
+	if len(subjects) == 0 {
+		return
 	}
 	l.clusters[found] = state.UniteClusters(l.clusters[found], clusters)
+
+	if !slices.ContainsFunc(clusters, func(cluster intent.Path) bool { return !l.changed[cluster] }) {
+		subjects = clusters // naming an intent would also cover the clusters that the write leaves alone
+	}
+	for _, p := range subjects {
+		l.objects[p] = true
+	}
+}
+
+func (l *losses) withoutConsented(paths []intent.Path) []intent.Path {
+	return slices.DeleteFunc(slices.Clone(paths), func(p intent.Path) bool { return slices.ContainsFunc(l.consented, p.IsWithin) })
 }
 
 // addRollout adds the losses that show only together with the change of a rollout.
@@ -118,11 +171,11 @@ func (l *losses) add(ctx context.Context, old, next *state.Set, changes []state.
 	}
 	for _, unit := range units {
 		for found, clusters := range c.undeliveredParts(unit, touched, l.canSee) {
-			l.record(found, []intent.Path{unit}, keep(clusters))
+			l.record(found, []intent.Path{unit}, []intent.Path{unit}, keep(clusters))
 		}
 		if changesPlane {
 			for caller, clusters := range c.callsCutByAmbient(unit) {
-				l.record(loss{opening: "the calls of " + document.Name(caller) + " would fail, because they need sidecars"}, []intent.Path{caller}, keep(clusters))
+				l.record(loss{opening: "the calls of " + document.Name(caller) + " would fail, because they need sidecars"}, []intent.Path{caller}, []intent.Path{caller}, keep(clusters))
 			}
 		}
 	}
@@ -131,20 +184,20 @@ func (l *losses) add(ctx context.Context, old, next *state.Set, changes []state.
 			return
 		}
 		for _, class := range c.classesOf(t) {
-			if found, origins := c.compare(t, class[0]); len(found) > 0 {
+			if found, subjects, origins := c.compare(t, class[0]); len(found) > 0 {
 				class = keep(class)
 				for _, one := range found {
-					l.record(one, origins, class)
+					l.record(one, subjects, origins, class)
 				}
 			}
 		}
 	}
-	for witness, clusters := range c.emptiedClusters(units, l.canSee) {
+	for unit, clusters := range c.emptiedClusters(units, l.canSee) {
 		emptied := loss{opening: "no intent would be left"}
 		if !l.canSee(clusters[0], intent.ProjectPath(intent.AllProjects)) {
 			emptied.opening = "no intent that you may read would be left"
 		}
-		l.record(emptied, []intent.Path{witness}, keep(clusters))
+		l.record(emptied, []intent.Path{unit}, []intent.Path{unit}, keep(clusters))
 	}
 }
 
@@ -212,30 +265,37 @@ func (c *inspection) callsCutByAmbient(unit intent.Path) map[intent.Path][]inten
 	return out
 }
 
-// emptiedClusters returns the clusters that lose all their units, by one of the affected units that each
-// had. Groups don't count, because a namespace alone configures nothing. Nor do retentions, which end unasked.
+// emptiedClusters returns the clusters that lose all their units, by each affected unit that they
+// had, except for retired services.
+// Groups don't count, because a namespace alone configures nothing. Nor do retentions, which end unasked.
 // Nor do the units that the writer can't see, because the answer would reveal them.
 func (c *inspection) emptiedClusters(units []intent.Path, canSee func(intent.Path, ...intent.Path) bool) map[intent.Path][]intent.Path {
-	out, isJudged := map[intent.Path][]intent.Path{}, map[intent.Path]bool{}
+	out, isEmptied := map[intent.Path][]intent.Path{}, map[intent.Path]bool{}
 	var remaining *intent.Object // a unit of the previous cluster, which most others have as well
 	counts := func(unit intent.Path) bool {
 		return unit.Kind() != intent.KindGroup && unit.Kind() != intent.KindRetention
 	}
+	hasUnits := func(cluster intent.Path) bool {
+		if remaining != nil && plan.Concerns(c.next, remaining, c.next.Get(cluster)) && canSee(cluster, remaining.Path) {
+			return true
+		}
+		for _, unit := range plan.ClusterUnits(c.next, cluster) {
+			if counts(unit) && canSee(cluster, unit) {
+				remaining = c.next.Get(unit)
+				return true
+			}
+		}
+		return false
+	}
 	for _, unit := range units {
-		if !counts(unit) {
+		if !counts(unit) || c.isRetired(c.old.Get(unit)) {
 			continue
 		}
 		for _, cluster := range withoutClusters(c.clustersOf(c.old, unit), c.clustersOf(c.next, unit)) {
-			if isJudged[cluster] {
-				continue
+			if _, isKnown := isEmptied[cluster]; !isKnown {
+				isEmptied[cluster] = !hasUnits(cluster)
 			}
-			if isJudged[cluster] = true; remaining != nil && plan.Concerns(c.next, remaining, c.next.Get(cluster)) && canSee(cluster, remaining.Path) {
-				continue
-			}
-			left := plan.ClusterUnits(c.next, cluster)
-			if i := slices.IndexFunc(left, func(p intent.Path) bool { return counts(p) && canSee(cluster, p) }); i >= 0 {
-				remaining = c.next.Get(left[i])
-			} else {
+			if isEmptied[cluster] {
 				out[unit] = append(out[unit], cluster)
 			}
 		}

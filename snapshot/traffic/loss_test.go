@@ -67,12 +67,21 @@ func TestLosses(t *testing.T) {
 	policy := func(kind, namespace, spec, tier string) ops {
 		return put(raw, rawPolicySpec(kind, namespace, spec, tier))
 	}
+	place := func(apps ...string) *intent.GroupSpec {
+		spec := tierGroup("shop", "shop", "dc")
+		spec.Placements = spec.Placements[1:]
+		for _, app := range apps {
+			spec.Placements = append(spec.Placements, intent.Placement{App: app, Selector: tierSelector("shop")})
+		}
+		return spec
+	}
 	second := put(fleettest.InboundPath(0, 1), edited(fleettest.InboundSpec(1), func(s *intent.InboundSpec) { s.AppLabel, s.Port = "app=server0", 9090 }))
 	withoutMesh := inbound(func(s *intent.InboundSpec) { s.ServiceMesh = "none" })
 	exposed := inbound(func(s *intent.InboundSpec) { s.ExternalSupport, s.ExternalName = true, "shop.example.com" })
 	const (
 		shops, pods = "on edge/c0, edge/c1: ", " the pods with app=server0 in shop"
 		open        = "anybody could call" + pods + ", which lose authorization and mutual TLS"
+		emptied     = "on edge/c0, edge/c1, edge/c2: no intent would be left"
 		strict      = `{"mtls":{"mode":"STRICT"}}`
 		denyAdmin   = `{"selector":{"matchLabels":{"app":"db"}},"action":"DENY","rules":[{"to":[{"operation":{"paths":["/admin"]}}]}]}`
 	)
@@ -114,6 +123,15 @@ func TestLosses(t *testing.T) {
 			}), put(in, fleettest.InboundSpec(0)),
 			[]string{shops + "the jwt of inbound intent in0 would no longer check the tokens of calls to" + pods},
 		},
+
+		"an unrelated app":                 {nil, group(place("server", "new")), nil},
+		"a retired service":                {nil, slices.Concat(remove(in), group(place())), nil},
+		"a deleted service":                {nil, remove(in), []string{emptied, shops + open}},
+		"a mistyped app":                   {nil, group(place("sever")), []string{shops + "no intent would be left", shops + open}},
+		"a deleted group":                  {nil, remove(fleettest.GroupPath(0)), []string{emptied, shops + open}},
+		"an emptied group":                 {nil, slices.Concat(remove(in), group(&intent.GroupSpec{Namespace: "shop"})), []string{emptied, shops + open}},
+		"a rename with a mistyped app":     {nil, slices.Concat(remove(in), put(in+"-2", fleettest.InboundSpec(0)), group(place("sever"))), []string{emptied, shops + open}},
+		"an app moves without its service": {nil, slices.Concat(remove(in), group(place()), fleettest.GroupOps(t, 1, place("server"))), []string{emptied, shops + open}},
 
 		"another method": {nil, put(point, fleettest.AccessPointSpec("POST")), nil},
 		"a wider grant":  {nil, put(point+"2", &intent.AccessPointSpec{Action: intent.Allow, URL: []string{"*"}, Access: []string{"*"}}), nil},
@@ -181,14 +199,41 @@ func TestLosses(t *testing.T) {
 			store.MustApply(t, slices.Concat(label(0, "shop"), label(1, "shop"), label(2, "dc"), fleettest.GroupOps(t, 0, tierGroup("shop", "shop", "dc")), fleettest.ServiceOps(t, 0, 0))...)
 			store.MustApply(t, test.before...)
 			old, next, changes := store.MustChange(t, test.write...)
-			if diff := cmp.Diff(test.want, must(Losses(t.Context(), old, next, changes, nil))); diff != "" {
+			if diff := cmp.Diff(test.want, must(Losses(t.Context(), old, next, changes, nil, nil)).Effects); diff != "" {
 				t.Errorf("-want +got:\n%s", diff)
 			}
-			hidden := must(Losses(t.Context(), old, next, changes, func(intent.Path, ...intent.Path) bool { return false }))
+			report := must(Losses(t.Context(), old, next, changes, nil, nil))
+			if left := must(Losses(t.Context(), old, next, changes, report.Objects, nil)).Lines(); left != nil {
+				t.Errorf("consent to %v leaves %q", report.Objects, left)
+			}
+			hidden := must(Losses(t.Context(), old, next, changes, report.Objects, func(intent.Path, ...intent.Path) bool { return false })).Lines()
 			if len(test.want) > 0 && !slices.Equal(hidden, []string{hiddenLoss.opening}) {
 				t.Errorf("a stranger is told %q", hidden)
 			}
 		})
+	}
+}
+
+func TestConsentCoversOnlyNamedObjects(t *testing.T) {
+	store := fleettest.Fleet(t, 2)
+	store.MustApply(t, slices.Concat(fleettest.ServiceOps(t, 0, 1), fleettest.ServiceOps(t, 0, 2))...)
+	first, second := fleettest.InboundPath(0, 0), fleettest.InboundPath(0, 1)
+	old, next, changes := store.MustChange(t, fleettest.RemoveOp(first), fleettest.RemoveOp(second))
+	opens := func(pods string, objects ...intent.Path) LossReport {
+		return LossReport{[]string{"on edge/c0: anybody could call the pods with " + pods + " in shop, which lose authorization and mutual TLS"}, objects}
+	}
+	both := opens("app=server0 or app=server1", first, second)
+	for consented, want := range map[intent.Path]LossReport{
+		first:                    opens("app=server1", second),
+		first + "/clients/c":     both,
+		first + "-gone":          both,
+		fleettest.ClusterPath(1): both,
+		fleettest.ClusterPath(0): {},
+		fleettest.GroupPath(0):   {},
+	} {
+		if diff := cmp.Diff(want, must(Losses(t.Context(), old, next, changes, []intent.Path{consented}, nil))); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", consented, diff)
+		}
 	}
 }
 
@@ -208,7 +253,7 @@ func TestLossesOfAChainAreShort(t *testing.T) {
 		"on 300 clusters with tier=shop: no intent would be left",
 		"on 300 clusters with tier=shop: anybody could call the pods with app=local-0, app=local-1, app=local-10 or 17 other labels in shop, which lose authorization and mutual TLS",
 	}
-	if diff := cmp.Diff(want, must(Losses(t.Context(), old, next, changes, nil))); diff != "" {
+	if diff := cmp.Diff(want, must(Losses(t.Context(), old, next, changes, nil, nil)).Effects); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
 	}
 }
@@ -231,7 +276,7 @@ func BenchmarkLosses(b *testing.B) {
 				b.Fatal(err)
 			}
 			for b.Loop() {
-				Losses(b.Context(), old, next, result.Changes, nil)
+				Losses(b.Context(), old, next, result.Changes, nil, nil)
 			}
 		})
 	}
@@ -258,7 +303,7 @@ func TestUnconfirmedWritesOpenNothing(t *testing.T) {
 				if err != nil {
 					return nil, err
 				}
-				losses = must(Losses(t.Context(), set, d.Next, d.Changes, nil))
+				losses = must(Losses(t.Context(), set, d.Next, d.Changes, nil, nil)).Effects
 				return d.Outcome, nil
 			})
 			if err != nil {
@@ -394,8 +439,8 @@ func TestDataPlaneChangeThatCutsCalls(t *testing.T) {
 			spec := *old.Get(path).Spec.(*intent.ClusterSpec)
 			spec.DataPlane = test.plane
 			m.MustApply(t, fleettest.PutOp(t, path, &spec, "index", fmt.Sprint(test.cluster)))
-			got, err := Losses(t.Context(), old, m.Set(), old.ChangesTo(m.Set(), []intent.Path{path}), nil)
-			if err != nil || !slices.Equal(got, test.want) {
+			got, err := Losses(t.Context(), old, m.Set(), old.ChangesTo(m.Set(), []intent.Path{path}), nil, nil)
+			if err != nil || !slices.Equal(got.Effects, test.want) {
 				t.Errorf("got %q and the error %v, want %q", got, err, test.want)
 			}
 		})

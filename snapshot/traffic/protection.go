@@ -64,7 +64,7 @@ func (p *protection) lossesIn(next *protection) []loss {
 	}
 	for _, o := range p.policies {
 		if effect := p.lostEffect(o, next, ports); effect != "" && (o.isRaw() || !isWideOpen) {
-			out = append(out, loss{opening: describePolicy(o) + " would no longer " + effect})
+			out = append(out, loss{opening: describePolicy(o) + " would no longer " + effect, about: cmp.Or(o.unit, clientOf(o))})
 		}
 	}
 	return out
@@ -318,14 +318,14 @@ func (p *protection) clientLosses(next *protection) (out []loss) {
 		switch {
 		case !hadGrant && slices.ContainsFunc(is.Origins, isNew):
 		case intent.RestrictsCallers(p.set.Get(path.Inbound())) && p.set.RestrictsClient(client) && !next.set.RestrictsClient(next.set.Get(path)):
-			out = append(out, loss{opening: name + " could make every call to", closing: " (access: listed keeps it to its access points)"})
+			out = append(out, loss{about: path, opening: name + " could make every call to", closing: " (access: listed keeps it to its access points)"})
 		case hadGrant && !slices.ContainsFunc(is.Origins, isNewGrant):
 			if lost := lostLimits(&was, &is); len(lost) > 0 {
-				out = append(out, loss{opening: name + " could call", closing: " without a limit on " + joinWith(lost, " and ")})
+				out = append(out, loss{about: path, opening: name + " could call", closing: " without a limit on " + joinWith(lost, " and ")})
 			}
 		}
 		if callers := newCallers(&was, &is, next.set.Get(path)); callers != "" {
-			out = append(out, loss{opening: callers + " could pass for " + name + " and call"})
+			out = append(out, loss{about: path, opening: callers + " could pass for " + name + " and call"})
 		}
 	}
 	return out

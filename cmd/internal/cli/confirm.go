@@ -8,8 +8,9 @@ import (
 )
 
 // AddConfirmFlag gives a command that writes the flag --confirm.
-func AddConfirmFlag(flags *pflag.FlagSet, confirm *bool) {
-	flags.BoolVar(confirm, "confirm", false, "Write even if that takes protection or routes from a cluster.")
+func AddConfirmFlag(flags *pflag.FlagSet, confirm *string) {
+	flags.StringVar(confirm, "confirm", "", "Write even if that takes protection or routes from a cluster. --confirm=KIND/NAME,... accepts this only for the named objects.")
+	flags.Lookup("confirm").NoOptDefVal = "true"
 }
 
 // PrintLosses prints the effects for which a write needs --confirm, if it has any.

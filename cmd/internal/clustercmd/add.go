@@ -43,7 +43,7 @@ func (f recordFlags) record(name string) *intent.Object {
 func newAdd(conn *cli.Connection) *cobra.Command {
 	var f recordFlags
 	var validFor time.Duration
-	var confirm bool
+	var confirm string
 	cmd := &cobra.Command{
 		Use:   "add CLUSTER",
 		Short: "Register a cluster, and print the script for its site",

@@ -72,7 +72,7 @@ func newImport(conn *cli.Connection) *cobra.Command {
 type importCommand struct {
 	client      *client.Client
 	out, stderr io.Writer
-	confirm     bool
+	confirm     string
 	format      cli.Format
 	dryRun      bool
 	intents     string // file

@@ -65,7 +65,8 @@ func describeDecision(isDenied bool) string {
 }
 
 func newApprove(conn *cli.Connection) *cobra.Command {
-	var replace, confirm bool
+	var replace bool
+	var confirm string
 	cmd := newDecision(conn, "approve", "approved", "Approve an agent that waits", approveLong, func(c *client.Client, ctx context.Context, cluster intent.Path, key string) error {
 		return c.ApproveAgent(ctx, cluster, key, replace, confirm)
 	})

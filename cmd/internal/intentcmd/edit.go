@@ -66,7 +66,7 @@ type editor struct {
 	client  *client.Client
 	path    intent.Path
 	command string
-	confirm bool
+	confirm string
 	stdin   io.Reader
 	stdout  io.Writer
 	stderr  io.Writer

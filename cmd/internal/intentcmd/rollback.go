@@ -18,7 +18,7 @@ any revision, or a time. Any other object comes back without the objects that we
 ` + cli.NamesHelp
 
 func newRollback(conn *cli.Connection) *cobra.Command {
-	f, dryRun, cascade, confirm := cli.FormatTable, false, false, false
+	f, dryRun, cascade, confirm := cli.FormatTable, false, false, ""
 	var rollout strategyFlag
 	resolver := cli.NewResolver(conn, cli.WithDeleted)
 	cmd := &cobra.Command{

@@ -18,7 +18,7 @@ type sender struct {
 	report  cli.ChangeReport
 	rollout strategyFlag
 	dryRun  bool
-	confirm bool
+	confirm string
 	show    func(preview *response.Preview) error // prints the answer to a dry run
 	running []string                              // the rollouts that preview has named
 }

@@ -112,7 +112,7 @@ func (v *validator) apply(ctx context.Context, assumed *assumptions) (isAccepted
 	ops = append(a.replaced.keepTogether(ops), parts...)
 	var warnings []string
 	for _, t := range client.Transactions(ops) {
-		t.Confirm = true // an earlier transaction is no state that anybody relies on
+		t.Confirm = "true" // an earlier transaction is no state that anybody relies on
 		written, err := v.client.Apply(ctx, t)
 		if refusal, ok := errors.AsType[*client.Problem](err); ok && refusal.Status < http.StatusInternalServerError {
 			v.refuseTransaction(refusal, ops[:t.Len()], assumed)

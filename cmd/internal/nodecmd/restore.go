@@ -94,8 +94,8 @@ func restore(ctx context.Context, c *client.Client, file *os.File, store string,
 	if o.DryRun {
 		r.Query.Set("dryRun", "true")
 	}
-	if o.Confirm {
-		r.Query.Set("confirm", "true")
+	if o.Confirm != "" {
+		r.Query.Set("confirm", o.Confirm)
 	}
 	body, err := transfer.Do(r)
 	if err != nil {
