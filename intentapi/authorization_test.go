@@ -134,7 +134,7 @@ func TestPreviewHidesOtherProjects(t *testing.T) {
 		slices.Sort(names)
 		return slices.Compact(names)
 	}
-	diff(t, "to an admin", []string{"added, of the bank: true", "changed, of the bank: false", "changed, of the bank: true"}, touched(root))
+	diff(t, "to an admin", []string{"added, of the bank: true", "changed, of the bank: false"}, touched(root))
 	diff(t, "to an editor of one", []string{"added, of the bank: true"}, touched(s.withToken(issuer.Token("editor-elsewhere"))))
 }
 

@@ -350,3 +350,14 @@ func TestReplicas(t *testing.T) {
 	second.Close()
 	diff(t, "without it", []string{"InSync ", "InSync"}, state())
 }
+
+// TestDeletionOfSecondClient checks that a revocation does not wait for an offline cluster whose objects stay the same.
+func TestDeletionOfSecondClient(t *testing.T) {
+	const second = inboundPath + "/clients/kiosk"
+	s := start(t)
+	s.fleet()
+	s.must(201, "PUT", second, `{"metadata":{"name":"kiosk"},"spec":{"app":"web","appLabel":"app=kiosk","namespaces":[],"cidrs":[],"serviceAccount":"kiosk"}}`)
+	s.visit("edge-1", "edge-2")
+	s.must(204, "DELETE", second, "")
+	diff(t, "in force", map[string]string{"acme/edge-1": "Disconnected AuthorizationPolicy"}, s.inForce(second))
+}

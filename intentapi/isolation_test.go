@@ -324,6 +324,7 @@ type fleetObject struct {
 
 	cluster, text  string
 	reachesZtunnel bool
+	origins        []intent.Path
 }
 
 // watchObjects returns a function that reads the current objects of some clusters. It reads the snapshots from which
@@ -358,7 +359,7 @@ func (s *server) watchObjects(clusters ...string) func() fleetObjects {
 					parseInto(s.t, o.text, &o)
 					decoded[r.Hash] = o
 				}
-				o.cluster, o.reachesZtunnel = cluster, isAmbient
+				o.cluster, o.reachesZtunnel, o.origins = cluster, isAmbient, snap.Origins(r)
 				key := strings.Join([]string{cluster, r.Type.APIVersion(), o.Kind, r.Namespace, r.Name}, " ")
 				for out[key] != nil { // two objects of one name must show as a difference
 					key += " again"
@@ -371,7 +372,7 @@ func (s *server) watchObjects(clusters ...string) func() fleetObjects {
 }
 
 func (o *fleetObject) isOf(project string) bool {
-	return strings.Contains(o.Metadata.Annotations["meshwright.io/intents"], "/v2/projects/"+project+"/")
+	return slices.ContainsFunc(o.origins, func(p intent.Path) bool { return p.IsWithin(intent.ProjectPath(project)) })
 }
 
 // of returns the text of the objects to which a project's intents have contributed.

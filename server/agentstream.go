@@ -219,7 +219,7 @@ func (s *agentStream) sendUpdate(update *sentCheckpoint) error {
 		default:
 			response = next.EncodeDeltaFrom(t.initial, t.typeURL, (*resource.Resource).Fingerprint)
 		}
-		if err := s.auditKeys(t, next); err != nil {
+		if err := s.auditKeys(t, update.snap); err != nil {
 			return err
 		}
 		if err := s.sendResponse(response, len(response), typeNames[t.id], &span); err != nil {
@@ -240,11 +240,11 @@ func (s *agentStream) sendUpdate(update *sentCheckpoint) error {
 }
 
 // auditKeys logs the private keys that the agent gets with the resources of a type.
-func (s *agentStream) auditKeys(t *agentType, next *snapshot.ResourceSet) error {
+func (s *agentStream) auditKeys(t *agentType, snap *snapshot.Snapshot) error {
 	if t.id != resource.Secret {
 		return nil
 	}
-	keys, err := resource.PrivateKeys(slices.DeleteFunc(slices.Collect(next.All()), t.has))
+	keys, err := resource.PrivateKeys(slices.DeleteFunc(slices.Collect(snap.Resources(t.id).All()), t.has), snap.Origins)
 	logging.AuditKeys(context.Background(), s.logger.With("by", s.client.identityName()), keys)
 	return err
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -428,6 +429,33 @@ func deleteAll(t *testing.T, d *fleettest.FleetBuilder, roll fleettest.Dice) {
 	for name, value := range gauges(t, cache.metrics) {
 		if name != "meshwright_snapshot_revision" && value != 0 {
 			t.Errorf("%s is %v, want 0", name, value)
+		}
+	}
+}
+
+// TestSecondClientChangesOnlyOrigins adds and removes a client on a cluster that already calls the service.
+func TestSecondClientChangesOnlyOrigins(t *testing.T) {
+	m := fleettest.Fleet(t, 2)
+	cache := startCache(t, m)
+	in, caller := fleettest.InboundPath(0, 0), fleettest.ClusterPath(1)
+	first, second := in+"/clients/c", in+"/clients/d"
+	before := cache.Snapshot(caller)
+	for _, step := range []struct {
+		op   intent.Op
+		want []intent.Path
+	}{
+		{fleettest.PutOp(t, second, fleettest.ClientSpec()), []intent.Path{in, first, second}},
+		{fleettest.RemoveOp(first), []intent.Path{in, second}},
+	} {
+		m.MustApply(t, step.op)
+		waitUntilBuilt(t, m, cache)
+		snap := cache.Snapshot(caller)
+		if snap.types != before.types || snap.Revision != before.Revision {
+			t.Errorf("%s changed the caller's objects or revision", step.op.Path)
+		}
+		entry := slices.Collect(snap.Resources(resource.ServiceEntry).All())[0]
+		if diff := cmp.Diff(step.want, snap.Origins(entry)); diff != "" {
+			t.Errorf("origins after %s (-want +got):\n%s", step.op.Path, diff)
 		}
 	}
 }

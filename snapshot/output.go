@@ -30,6 +30,9 @@ func (g *generated) seal(unit intent.Path) *generated {
 	content := fmt.Appendf(nil, "%s %s %t %t %q", unit, g.owner, g.isUnknown, g.isAmbient, g.problems)
 	for _, o := range g.objects {
 		content = append(content, o.Hash[:]...)
+		for _, origin := range o.Origins {
+			content = append(append(content, origin...), 0)
+		}
 	}
 	g.hash = hashOf(content)
 	return g

@@ -2,6 +2,7 @@ package snapshot
 
 import (
 	"crypto/sha256"
+	"slices"
 	"sync"
 
 	"github.com/tidwall/btree"
@@ -31,7 +32,7 @@ type setKey struct {
 func newResourcePool() *resourcePool {
 	p := &resourcePool{}
 	p.empty = p.views.getOrCreate(setHash{}, func() *view {
-		return &view{units: &btree.Map[intent.Path, *generated]{}, summary: &viewSummary{}}
+		return &view{units: &btree.Map[intent.Path, *generated]{}, summary: &viewSummary{}, origins: func() originIndex { return nil }}
 	})
 	for id, t := range resource.Types {
 		p.empty.types[id] = p.getOrCreate(t, setHash{}, func() *ResourceSet { return &ResourceSet{objects: &btree.Map[string, *resource.Resource]{}} })
@@ -39,9 +40,15 @@ func newResourcePool() *resourcePool {
 	return p
 }
 
-// intern returns the equal object of the pool, or adds the given one.
+// intern returns the equal object of the pool, or adds the given one. The result has the origins of o.
 func (p *resourcePool) intern(o *resource.Resource) *resource.Resource {
-	return p.objects.getOrCreate(o.Hash, func() *resource.Resource { return o })
+	pooled := p.objects.getOrCreate(o.Hash, func() *resource.Resource { return o })
+	if slices.Equal(pooled.Origins, o.Origins) {
+		return pooled
+	}
+	own := *pooled
+	own.Origins = o.Origins
+	return &own
 }
 
 func (p *resourcePool) emptySet(t *resource.Type) *ResourceSet { return p.empty.types[t.ID] }

@@ -43,7 +43,7 @@ func (s *Snapshot) Summary() *Summary {
 	return &Summary{Cluster: s.Cluster, Revision: s.Revision, Delivery: s.Delivery, viewSummary: s.summary}
 }
 
-// A ViewID is equal for snapshots with the same objects and problems.
+// A ViewID is equal for snapshots with the same objects, origins and problems.
 type ViewID struct{ hash setHash }
 
 // View returns the identity of the snapshot's content.

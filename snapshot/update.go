@@ -119,6 +119,9 @@ func (u *stateUpdate) applyDelta(cluster intent.Path, d clusterDelta) {
 	} else {
 		next := newSnapshot(record, u.next.set.Revision(), u.next.pool.nextView(snap.view, d))
 		next.BuildSpan = u.trace.context()
+		if next.Summary().hasSameContent(was) {
+			next.Revision, next.BuildSpan = snap.Revision, snap.BuildSpan
+		}
 		u.snapshots[cluster] = next
 		u.setSummary(cluster, next.Summary())
 	}

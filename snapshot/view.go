@@ -1,6 +1,9 @@
 package snapshot
 
 import (
+	"crypto/sha256"
+	"sync"
+
 	"github.com/tidwall/btree"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -13,6 +16,29 @@ type view struct {
 	types   [resource.TypeCount]*ResourceSet
 	units   *btree.Map[intent.Path, *generated] // by the intent that they are generated for
 	summary *viewSummary
+	origins func() originIndex
+}
+
+// originIndex holds the origins of a view's objects by their hash.
+type originIndex map[[sha256.Size]byte][]intent.Path
+
+func (v *view) indexOrigins() originIndex {
+	index := originIndex{}
+	for _, made := range v.units.Values() {
+		for _, o := range made.objects {
+			index[o.Hash] = o.Origins
+		}
+	}
+	return index
+}
+
+// Origins returns the intents that an object comes from in this view. The object's own field may differ, because
+// clusters and revisions with equal objects share a [ResourceSet]. An unknown object has the root path as its origin.
+func (v *view) Origins(o *resource.Resource) []intent.Path {
+	if origins, ok := v.origins()[o.Hash]; ok {
+		return origins
+	}
+	return []intent.Path{""}
 }
 
 // unitChange holds the old and the new output of a unit for a cluster. Nil is no output.
@@ -91,6 +117,7 @@ func (p *resourcePool) nextView(from *view, d clusterDelta) *view {
 			next.units.Set(c.unit, c.new)
 		}
 	}
+	next.origins = sync.OnceValue(next.indexOrigins)
 	next.summary = from.summary.counted(d)
 	next.summary.types = next.typeSummaries()
 	return p.views.getOrCreate(hash, func() *view { return next })

@@ -210,8 +210,8 @@ type GeneratedObject struct {
 	// metadata.namespace and spec. It may have any kind that an Istio resource of
 	// Meshwright may have.
 	Manifest string `protobuf:"bytes,1,opt,name=manifest,proto3" json:"manifest,omitempty"`
-	// The paths of the intents for which the object was made, from the request. They go
-	// into the object's annotation meshwright.io/intents.
+	// The paths of the intents for which the object was made, from the request. They decide
+	// who may see the object.
 	Intents       []string `protobuf:"bytes,2,rep,name=intents,proto3" json:"intents,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -92,7 +92,7 @@ func (e *evidence) status(problems int) response.ClusterStatus {
 // it gets the path "", which stands for the whole bundle.
 func originsOf(snap *snapshot.Snapshot, f intent.FailedObject) []intent.Path {
 	if o := objectOf(snap, f); o != nil {
-		return o.Origins
+		return snap.Origins(o)
 	}
 	return []intent.Path{""}
 }

@@ -174,12 +174,14 @@ func (e *evidence) pendingChanges(h *history, current *snapshot.Snapshot, canRea
 	if confirmed == nil { // the installer has named a revision from before the cluster
 		return &response.PendingChanges{Message: ExplainUnknownRevision(e.set, current.Cluster, 0), Objects: out.Objects}
 	}
-	if confirmed.Summary().View() == current.Summary().View() {
+	then, now := confirmed.Summary(), current.Summary()
+	allTypes := func(*resource.Type) bool { return true }
+	if then.Version(allTypes) == now.Version(allTypes) && then.HasAmbientPods() == now.HasAmbientPods() {
 		return nil
 	}
-	add := func(o *resource.Resource, effect intent.Effect) {
+	add := func(snap *snapshot.Snapshot, o *resource.Resource, effect intent.Effect) {
 		switch {
-		case !canRead(o.Origins...):
+		case !canRead(snap.Origins(o)...):
 		case len(out.Objects) == maxPendingObjects:
 			out.More++
 		default:
@@ -188,14 +190,14 @@ func (e *evidence) pendingChanges(h *history, current *snapshot.Snapshot, canRea
 	}
 	for o := range confirmed.Objects() {
 		if is := current.Resources(o.Type.ID).Get(o.FullName()); is == nil {
-			add(o, intent.Deleted)
+			add(confirmed, o, intent.Deleted)
 		} else if is.Hash != o.Hash {
-			add(o, intent.Replaced)
+			add(confirmed, o, intent.Replaced)
 		}
 	}
 	for o := range current.Objects() {
 		if confirmed.Resources(o.Type.ID).Get(o.FullName()) == nil {
-			add(o, intent.Created)
+			add(current, o, intent.Created)
 		}
 	}
 	return out

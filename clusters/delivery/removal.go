@@ -7,6 +7,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -22,10 +23,13 @@ type removal struct {
 	path       intent.Path
 	deletedAt  intent.Revision // 0: the intent exists
 	knownSince intent.Revision // from which on the history has the objects of a deleted intent
+
+	builders map[intent.Path]func(cluster intent.Path) *snapshot.Snapshot // of the current objects, by owner
 }
 
 func (o *Observer) newRemoval(set *state.Set, p intent.Path, deletedAt intent.Revision, isBuilt bool) *removal {
 	r := &removal{storedProgress: o.newStoredProgress(set, isBuilt), history: o.newHistory(set, p), path: p, deletedAt: deletedAt}
+	r.builders = map[intent.Path]func(intent.Path) *snapshot.Snapshot{}
 	if p.Kind() == intent.KindGenerator { // its objects have no history
 		r.knownSince = deletedAt
 	} else if deletedAt > 0 {
@@ -131,7 +135,7 @@ func (r *removal) addTo(d *response.IntentDelivery, v *view, cluster intent.Path
 			if isListed[ref] {
 				continue
 			}
-			if state, reason := e.removalState(o, isReportCurrent, since); state != response.StateInSync {
+			if state, reason := e.removalState(o, isReportCurrent, since); state != response.StateInSync && !r.isStillWanted(v, cluster, o) {
 				d.StillInForce, isListed[ref] = append(d.StillInForce, ref), true
 				worsen(state, "still in force: "+reason)
 			}
@@ -141,6 +145,20 @@ func (r *removal) addTo(d *response.IntentDelivery, v *view, cluster intent.Path
 	if isSeen && !r.isSettled(cluster) && r.isBeyondHistory(cluster, confirmed) {
 		worsen(response.StateUnknown, "it may still be in force: the history does not have the last configuration that the cluster has confirmed")
 	}
+}
+
+// isStillWanted reports whether other intents give a cluster exactly the same object, so that it has nothing to remove.
+func (r *removal) isStillWanted(v *view, cluster intent.Path, o formerObject) bool {
+	owner := intent.Path(o.Annotations[resource.IntentsAnnotation])
+	if r.builders[owner] == nil {
+		r.builders[owner] = v.Snapshots.Builder(r.set, owner)
+	}
+	snap := r.builders[owner](cluster)
+	if snap == nil {
+		return false
+	}
+	current := snap.Resources(o.Type.ID).Get(o.FullName())
+	return current != nil && current.Hash == o.Hash
 }
 
 // possibleRevisions returns the earlier revisions of which the cluster may have objects, the newest first.

@@ -182,10 +182,9 @@ func (c *Cluster) rejectRepeated(item *Item, first *unstructured.Unstructured) {
 	}
 }
 
-// originOf returns the first of the intents from which a delivered object comes.
+// originOf returns the intent that owns a delivered object.
 func originOf(delivered *unstructured.Unstructured) intent.Path {
-	first, _, _ := strings.Cut(delivered.GetAnnotations()[resource.IntentsAnnotation], ",")
-	return intent.Path(first)
+	return intent.Path(delivered.GetAnnotations()[resource.IntentsAnnotation])
 }
 
 // isNamedByOthers has the kinds whose names matter, because other objects refer to them. Of VirtualServices

@@ -41,7 +41,7 @@ func TestPlan(t *testing.T) {
 ---
 {apiVersion: networking.istio.io/v1, kind: DestinationRule, metadata: {name: other, namespace: shop, annotations: {meshwright.io/intents: /v2/other}}, spec: {host: other}}
 ---
-{apiVersion: security.istio.io/v1, kind: PeerAuthentication, metadata: {name: mw-a, namespace: shop, annotations: {meshwright.io/intents: "/v2/projects/p/composite-apps/a/v1/deployment-intent-groups/g,/v2/x"}}, spec: {mtls: {mode: STRICT}}}`)
+{apiVersion: security.istio.io/v1, kind: PeerAuthentication, metadata: {name: mw-a, namespace: shop, annotations: {meshwright.io/intents: "/v2/projects/p/composite-apps/a/v1/deployment-intent-groups/g"}}, spec: {mtls: {mode: STRICT}}}`)
 	long := strings.Repeat("long-", 20)
 	for name, c := range map[string]struct{ object, decision, reason, intent string }{
 		"new":       {`{apiVersion: networking.istio.io/v1alpha3, kind: VirtualService, metadata: {name: a.b, namespace: shop}}`, "take", "", "shop/virtualservice-a.b"},

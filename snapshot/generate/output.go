@@ -1,10 +1,8 @@
 package generate
 
 import (
-	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"google.golang.org/protobuf/proto"
 
@@ -17,9 +15,6 @@ import (
 const (
 	managedByLabel = "app.kubernetes.io/managed-by"
 	managedBy      = "meshwright"
-	// maxIntentsAnnotation is half of the bytes that Kubernetes allows for all
-	// annotations of an object.
-	maxIntentsAnnotation = 128 << 10
 )
 
 // An output collects the objects and problems of one unit, and gives the objects the metadata of
@@ -63,7 +58,7 @@ func (o output) addNamed(id resource.TypeID, namespace, name string, spec proto.
 		Type: resource.Types[id], Namespace: namespace, Name: name,
 		Labels:      labelsFor(nil),
 		Revision:    o.revision(),
-		Annotations: annotationsFor(origins, nil),
+		Annotations: annotationsFor(o.source.Path, nil),
 		CreatedAt:   o.source.CreatedAt,
 		Spec:        spec,
 		Origins:     origins,
@@ -97,22 +92,12 @@ func labelsFor(labels map[string]string) map[string]string {
 	return out
 }
 
-// annotationsFor returns an object's annotations together with ours: the paths of the
-// intents from which it was generated, and how many more there are if the list gets
-// too long.
-func annotationsFor(origins []intent.Path, annotations map[string]string) map[string]string {
-	var paths []string
-	size := 0
-	for i, s := range origins {
-		if size += len(s) + len(","); size > maxIntentsAnnotation {
-			paths = append(paths, fmt.Sprintf("and %d more", len(origins)-i))
-			break
-		}
-		paths = append(paths, string(s))
-	}
+// annotationsFor returns an object's annotations together with ours. It names only the owner, because a list
+// of all origins would change the object, and cause a push, even when its behavior stays the same.
+func annotationsFor(owner intent.Path, annotations map[string]string) map[string]string {
 	out := map[string]string{}
 	maps.Copy(out, annotations)
-	out[resource.IntentsAnnotation] = strings.Join(paths, ",")
+	out[resource.IntentsAnnotation] = string(owner)
 	return out
 }
 

@@ -65,7 +65,7 @@ func Decode(o plan.RawObject) (*resource.Config, *field.Violation) {
 	return &resource.Config{
 		Type: t, Namespace: o.Namespace, Name: cmp.Or(o.GeneratedName, raw.Metadata.Name),
 		Labels:      raw.Metadata.Labels,
-		Annotations: annotationsFor(o.Origins, raw.Metadata.Annotations),
+		Annotations: annotationsFor(o.Author, raw.Metadata.Annotations),
 		CreatedAt:   o.CreatedAt,
 		Spec:        spec,
 		Origins:     o.Origins,

@@ -3,7 +3,7 @@ package resource
 import "github.com/meshwright/meshwright/api/intent"
 
 // PrivateKeys identifies the private keys in some Secrets, for the audit log.
-func PrivateKeys(secrets []*Resource) (keys []intent.KeyRef, err error) {
+func PrivateKeys(secrets []*Resource, originsOf func(*Resource) []intent.Path) (keys []intent.KeyRef, err error) {
 	for _, o := range secrets {
 		manifest, err := o.Manifest()
 		if err != nil {
@@ -11,7 +11,7 @@ func PrivateKeys(secrets []*Resource) (keys []intent.KeyRef, err error) {
 		}
 		data, _ := manifest["data"].(map[string]any)
 		if key, ok := data["tls.key"].(string); ok { // in base64, as its intent has it
-			for _, origin := range o.Origins {
+			for _, origin := range originsOf(o) {
 				keys = append(keys, intent.KeyRef{Path: origin, Fingerprint: intent.KeyFingerprint(key)})
 			}
 		}

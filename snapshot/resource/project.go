@@ -2,15 +2,13 @@ package resource
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// ProjectOf returns the project of the first intent in an object's annotations, or "".
+// ProjectOf returns the project of the intent in an object's annotations, or "".
 func ProjectOf(annotations map[string]string) intent.Path {
-	first, _, _ := strings.Cut(annotations[IntentsAnnotation], ",")
-	return intent.Path(first).Project()
+	return intent.Path(annotations[IntentsAnnotation]).Project()
 }
 
 // TakeTurns orders failed objects so that their projects take turns, if a report can name only the first

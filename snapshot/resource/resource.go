@@ -22,7 +22,7 @@ import (
 // DryRunAnnotation makes proxies record the verdict of an AuthorizationPolicy without enforcing it.
 const DryRunAnnotation = "istio.io/dry-run"
 
-// IntentsAnnotation lists the intents of an object. Only the objects of Meshwright have it.
+// IntentsAnnotation holds the path of the intent or generator that owns an object. Only the objects of Meshwright have it.
 const IntentsAnnotation = "meshwright.io/intents"
 
 // Config is the configuration of one object, before it is encoded.
@@ -48,8 +48,8 @@ type Resource struct {
 	Annotations map[string]string
 	Revision    string // the istiod revision for the label of manifests, or ""; xDS does not need it, and other types have it in Labels
 	CreatedAt   time.Time
-	Origins     []intent.Path
-	Version     string // hash of spec, labels and annotations
+	Origins     []intent.Path // not part of Hash: for an object from a shared resource set, use Snapshot.Origins
+	Version     string        // hash of spec, labels and annotations
 
 	Workloads string // the workloads that a security object or a Sidecar applies to, see workloadsOf
 

@@ -39,7 +39,7 @@ func PrintPreview(out, stderr io.Writer, f Format, p *response.Preview) error {
 	return err
 }
 
-// intentsAnnotation matches the line of a patch that lists intents. Any other path in a patch belongs to the user's API.
+// intentsAnnotation matches the line of a patch that names an intent. Any other path in a patch belongs to the user's API.
 var intentsAnnotation = regexp.MustCompile(`meshwright\.io/intents: .*`)
 
 // PrintEffects prints the changes of calls and of the objects of each cluster.
