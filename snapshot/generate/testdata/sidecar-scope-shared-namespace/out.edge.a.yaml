@@ -47,7 +47,7 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog/clients/job
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-catalog-4zu4txpa44mhcfp5
@@ -74,7 +74,7 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog/clients/probe
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-catalog-4zu4txpa44mhcfp5
@@ -101,7 +101,7 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog/clients/job
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-catalog-4zu4txpa44mhcfp5
@@ -133,7 +133,7 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog/clients/probe
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-catalog-4zu4txpa44mhcfp5
@@ -150,7 +150,7 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog/clients/job
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-catalog-4zu4txpa44mhcfp5
@@ -173,7 +173,7 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog/clients/probe
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-catalog-4zu4txpa44mhcfp5
@@ -212,7 +212,7 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog/clients/job
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-catalog-job-allow-lmnpsrjyk56bedcu
@@ -231,7 +231,7 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog/clients/probe
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-catalog-probe-allow-dbxbv4mbyjjvguct
@@ -250,7 +250,7 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/tools/traffic-group-intents/main/inbound-intents/metrics,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/tools/traffic-group-intents/main/inbound-intents/metrics/clients/probe
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/tools/traffic-group-intents/main/inbound-intents/metrics
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: mw-shop-tools-metrics-gvfjyltor6mygnuz
@@ -277,7 +277,7 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/tools/traffic-group-intents/main/inbound-intents/metrics,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/tools/traffic-group-intents/main/inbound-intents/metrics/clients/probe
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/tools/traffic-group-intents/main/inbound-intents/metrics
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: mw-shop-tools-metrics-gvfjyltor6mygnuz
@@ -309,7 +309,7 @@ apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/tools/traffic-group-intents/main/inbound-intents/metrics,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/tools/traffic-group-intents/main/inbound-intents/metrics/clients/probe
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/tools/traffic-group-intents/main/inbound-intents/metrics
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: mw-shop-tools-metrics-gvfjyltor6mygnuz
@@ -348,7 +348,7 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/tools/traffic-group-intents/main/inbound-intents/metrics,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/tools/traffic-group-intents/main/inbound-intents/metrics/clients/probe
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/tools/traffic-group-intents/main/inbound-intents/metrics
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: mw-shop-tools-metrics-probe-allow-pcm6mz2j5sylpep2
