@@ -2,6 +2,7 @@ package snapshot
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -159,7 +160,7 @@ func gauges(t testing.TB, m *metrics) map[string]float64 {
 func describeSnapshot(snap *Snapshot) []string {
 	out := []string{"delivery " + string(snap.Delivery)}
 	for o := range snap.Objects() {
-		out = append(out, o.Type.Kind+" "+o.FullName()+" "+o.Version)
+		out = append(out, o.Type.Kind+" "+o.FullName()+" "+o.Version+fmt.Sprint(snap.Origins(o)))
 	}
 	for id := range resource.TypeCount {
 		out = append(out, fmt.Sprint(resource.Types[id].Kind, " ", snap.Resources(id).Version(), " ", snap.Resources(id).Len(), " over xDS ", snap.XDSResources(id).Len()))
@@ -220,6 +221,39 @@ func TestRebuildEarlierSnapshots(t *testing.T) {
 		}
 		if compared == 0 {
 			rt.Fatal("no earlier snapshot was compared")
+		}
+	})
+}
+
+// TestIncrementalBuildAfterEditOfOneApp edits one app of a group at a time, which affects only some of the group's units.
+func TestIncrementalBuildAfterEditOfOneApp(t *testing.T) {
+	rapid.Check(t, func(rt *rapid.T) {
+		m := fleettest.Fleet(t, 4)
+		for range 40 {
+			_ = m.Apply(randomTransaction(t, rt, m.Set())...) // some random writes are invalid
+		}
+		cache := newWatchedCache(m)
+		cache.buildAll(m.Set())
+		for range 6 {
+			group := m.Set().Get(fleettest.GroupPath(rapid.IntRange(0, 1).Draw(rt, "group")))
+			if group == nil {
+				continue
+			}
+			spec := fleettest.CopySpec(group.Path, group.Spec.(*intent.GroupSpec))
+			app := drawOne(rt, "app", "server", "client", "unrelated")
+			if rapid.Bool().Draw(rt, "changes the account") {
+				spec.ServiceAccounts = map[string]string{app: drawOne(rt, "account", "a", "b")}
+			} else {
+				spec.Placements = slices.DeleteFunc(spec.Placements, func(p intent.Placement) bool { return p.App == app })
+				if clusters := rapid.SliceOfNDistinct(rapid.IntRange(0, 3), 0, 2, rapid.ID).Draw(rt, "clusters"); len(clusters) > 0 {
+					plane := rapid.SampledFrom([]intent.DataPlane{"", intent.Ambient, intent.Mixed}).Draw(rt, "data plane")
+					spec.Placements = append(spec.Placements, intent.Placement{App: app, DataPlane: plane, Clusters: fleettest.ClusterRefs(clusters...)})
+				}
+			}
+			if m.Apply(fleettest.PutOp(t, group.Path, spec)) == nil {
+				cache.buildAll(m.Set())
+				checkWatched(t, rt, m, cache)
+			}
 		}
 	})
 }
