@@ -8,7 +8,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
-	"github.com/meshwright/meshwright/snapshot/admission"
+	"github.com/meshwright/meshwright/snapshot/lint"
 )
 
 // maxAnalyzed bounds how many objects are analyzed for one request. That takes a second or two.
@@ -35,7 +35,7 @@ func getFleetAnalysis(r *request) (*rest.Response, error) {
 // analyze lists the findings on some clusters that the caller may see.
 func (r *request) analyze(clusters ...intent.Path) (*rest.Response, error) {
 	out := response.Analysis{Revision: r.Set.Revision(), FindingList: response.FindingList{Findings: []response.Finding{}}}
-	found, leftOut, err := admission.Findings(r.Context, r.Set, clusters, maxAnalyzed)
+	found, leftOut, err := lint.Findings(r.Context, r.Set, clusters, maxAnalyzed)
 	if err != nil {
 		return nil, err
 	}

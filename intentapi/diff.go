@@ -5,6 +5,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/snapshot/diff"
 )
 
 // getDiff returns the differences between two moments: intents, calls, and the objects of clusters.
@@ -28,7 +29,7 @@ func getDiff(r *request) (*rest.Response, error) {
 		}
 		paths = append(paths, e.Path)
 	}
-	out, err := r.previewChanges(from, to, from.ChangesTo(to, paths), func(c intent.Path, intents ...intent.Path) bool {
+	out, err := r.previewChanges(diff.New(from, to, from.ChangesTo(to, paths)), func(c intent.Path, intents ...intent.Path) bool {
 		return (cluster == "" || c == cluster) && r.CanSee(c, intents...)
 	})
 	if err == nil && cluster == "" && r.Set.Len(intent.KindGeneratorResult) > 0 {

@@ -6,25 +6,24 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/pipeline"
-	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot"
+	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/traffic"
 )
 
 // previewChanges returns the differences between two Sets, as far as canSee allows.
-func (r *request) previewChanges(old, next *state.Set, changes []state.Change, canSee func(intent.Path, ...intent.Path) bool) (*response.Preview, error) {
-	out, err := snapshot.Preview(r.Context, old, next, changes, canSee)
+func (r *request) previewChanges(d *diff.Diff, canSee func(intent.Path, ...intent.Path) bool) (*response.Preview, error) {
+	out, err := d.Preview(r.Context, canSee)
 	if err != nil {
 		return nil, err
 	}
 	out.Objects = []response.ObjectChange{}
-	err = traffic.AddEffects(r.Context, out, old, next, changes, canSee)
+	err = traffic.AddEffects(r.Context, out, d, canSee)
 	if errors.Is(err, traffic.ErrTooLarge) {
 		out.Warnings = append(out.Warnings, response.PreviewLacks+"the effects on calls: "+err.Error())
 	} else if err != nil {
 		return nil, err
 	}
-	for _, c := range changes {
+	for _, c := range d.Changes {
 		o := response.ObjectChange{Path: c.Path, Effect: c.Effect(), Before: objectBody(c.Old), After: objectBody(c.New)}
 		if r.canExport(c.Path) {
 			out.Objects = append(out.Objects, o)
@@ -36,7 +35,7 @@ func (r *request) previewChanges(old, next *state.Set, changes []state.Change, c
 // previewWrite returns the response to a dry run.
 func (r *request) previewWrite(result *pipeline.Result) (*response.Preview, error) {
 	d := result.Diff
-	preview, err := r.previewChanges(d.Old, d.New, d.Changes, r.CanSee)
+	preview, err := r.previewChanges(d, r.CanSee)
 	if err != nil {
 		return nil, err
 	}

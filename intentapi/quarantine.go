@@ -76,7 +76,7 @@ func quarantineGaps(set *state.Set, record *intent.Object) []string {
 		if o.Spec.(*intent.ClusterSpec).TrustDomain == spec.TrustDomain {
 			twins = append(twins, o.Path)
 		}
-		if report := set.AgentReport(o.Path).Agent; report != nil && report.HeldBack != "" {
+		if set.IsHeld(o.Path) {
 			holding = append(holding, o.Path)
 		}
 	}

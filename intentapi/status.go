@@ -11,7 +11,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/clusters/delivery"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
-	"github.com/meshwright/meshwright/snapshot/admission"
+	"github.com/meshwright/meshwright/snapshot/lint"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -111,7 +111,7 @@ func (r *request) intentStatus(p intent.Path, since intent.Revision) (*response.
 		return r.deletionStatus(p, since)
 	}
 	object := cmp.Or(r.Set.Get(p), &intent.Object{}) // a project has none
-	warnings, err := admission.Warnings(r.Context, r.Set, p)
+	warnings, err := lint.Warnings(r.Context, r.Set, p)
 	if err != nil {
 		return nil, err
 	}

@@ -4,14 +4,13 @@ import (
 	"fmt"
 	"log/slog"
 	"runtime"
-	"slices"
 	"sync"
 	"sync/atomic"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/affected"
-	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -109,14 +108,6 @@ func (b *builder) unitBuild(set *state.Set, path intent.Path, clustersOf affecte
 	return out
 }
 
-// clustersOfBoth returns the clusters of two builds, in path order.
-func clustersOfBoth(a, b *unitBuild) []intent.Path {
-	if slices.Equal(a.clusters, b.clusters) {
-		return a.clusters
-	}
-	return state.UniteClusters(a.clusters, b.clusters)
-}
-
 // forCluster returns the unit's output for a cluster, or nil if the unit does not
 // concern the cluster. Callers must ask in path order. See [builder.generate].
 func (u *unitBuild) forCluster(cluster intent.Path, last *generated, usePool bool) (made *generated, reliable bool) {
@@ -173,10 +164,10 @@ func (b *builder) generate(set *state.Set, unit, cluster *intent.Object, last *g
 // encode plans and renders a unit, and encodes its objects.
 func (b *builder) encode(set *state.Set, unit, cluster *intent.Object, usePool bool) *generated {
 	b.generatedCount.Add(1)
-	resources, problems := generate.Configs(plan.Build(set, unit, cluster))
-	made := &generated{problems: problems, owner: plan.OwnerOf(set, unit, cluster), isAmbient: plan.UsesAmbient(set, unit, cluster)}
-	for i := range resources {
-		o, err := resource.NewResource(&resources[i])
+	out := diff.Generate(set, unit, cluster)
+	made := &generated{problems: out.Problems, owner: plan.OwnerOf(set, unit, cluster), isAmbient: plan.UsesAmbient(set, unit, cluster)}
+	for i := range out.Configs {
+		o, err := resource.NewResource(&out.Configs[i])
 		if err != nil {
 			made.problems = append(made.problems, plan.Problem{Intent: unit.Path, Message: err.Error()})
 			continue

@@ -11,7 +11,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/affected"
+	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -150,15 +150,15 @@ func (c *Cache) Builder(set *state.Set, of intent.Path) func(cluster intent.Path
 // lead there from the Set of snap. It builds only the affected units. Like Build, it
 // is for the caller only, and returns nil if there is no such cluster.
 func (c *Cache) Rebuild(snap *Snapshot, old, next *state.Set, changes []state.Change) *Snapshot {
-	old, next = old.ForCluster(snap.Cluster), next.ForCluster(snap.Cluster)
+	stage := diff.New(old, next, changes).ForCluster(snap.Cluster)
+	next = stage.New
 	record := next.Get(snap.Cluster)
 	if record == nil {
 		return nil
 	}
 	b := newBuilder(next, c.pool, c.config.Logger)
-	units, _ := affected.Units(old, next, stagedChanges(old, next, changes))
 	var d clusterDelta
-	for _, unit := range units {
+	for _, unit := range stage.Units() {
 		was, _ := snap.units.Get(unit)
 		var is *generated
 		if o := next.Get(unit); o != nil && plan.Concerns(next, o, record) {

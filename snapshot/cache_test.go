@@ -16,6 +16,7 @@ import (
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/background"
+	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -234,7 +235,7 @@ func TestObjectMovesToAnotherIntent(t *testing.T) {
 			t.Errorf("from %s to %s: the object is %v", path[0].Name(), path[1].Name(), o)
 		}
 
-		diff, err := Preview(t.Context(), old, next, changes, nil)
+		diff, err := diff.New(old, next, changes).Preview(t.Context(), nil)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -13,6 +13,7 @@ import (
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/metricstest"
 	"github.com/meshwright/meshwright/snapshot/affected"
+	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -72,7 +73,7 @@ func chainCosts(t *testing.T, chain fleettest.Chain) map[string]chainCost {
 		if err != nil {
 			t.Fatal(err)
 		}
-		preview, err := Preview(t.Context(), old, next, changes, nil)
+		preview, err := diff.New(old, next, changes).Preview(t.Context(), nil)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -113,7 +114,7 @@ func TestPreviewGroupsEqualClusters(t *testing.T) {
 		{3, names[:3], nil},
 		{0, nil, nil},
 	} {
-		preview, err := Preview(t.Context(), old, next, changes, func(cluster intent.Path, _ ...intent.Path) bool {
+		preview, err := diff.New(old, next, changes).Preview(t.Context(), func(cluster intent.Path, _ ...intent.Path) bool {
 			return slices.Contains(shops[:test.visible], cluster)
 		})
 		if err != nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/metricstest"
 	"github.com/meshwright/meshwright/snapshot/affected"
+	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -39,7 +40,7 @@ func TestIncrementalBuildEqualsFullBuild(t *testing.T) {
 			if _, err := validateWrite(old, m.Set(), changes); err != nil {
 				rt.Fatalf("%v: %v", ops[0].Path, err)
 			}
-			if _, err := Preview(t.Context(), old, m.Set(), changes, nil); err != nil {
+			if _, err := diff.New(old, m.Set(), changes).Preview(t.Context(), nil); err != nil {
 				rt.Fatalf("%v: %v", ops[0].Path, err)
 			}
 			if rapid.IntRange(0, 9).Draw(rt, "forget") == 0 {

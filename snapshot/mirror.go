@@ -44,13 +44,13 @@ func (m *Mirror) Next(old *Snapshot, cluster intent.Path, revision intent.Revisi
 	}
 	for id, update := range updates {
 		set := next.types[id]
-		var changes []objectChange
+		var changes []resource.Change
 		for _, o := range update.Changed {
-			changes = append(changes, objectChange{old: set.Get(o.FullName()), new: pool.intern(o)})
+			changes = append(changes, resource.Change{Old: set.Get(o.FullName()), New: pool.intern(o)})
 		}
 		for _, name := range update.Removed {
 			if o := set.Get(name); o != nil {
-				changes = append(changes, objectChange{old: o})
+				changes = append(changes, resource.Change{Old: o})
 			}
 		}
 		next.types[id] = pool.apply(set, changes)

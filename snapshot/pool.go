@@ -55,28 +55,28 @@ func (p *resourcePool) emptySet(t *resource.Type) *ResourceSet { return p.empty.
 
 // apply returns the set with changes applied, in any order: one change may remove an
 // object, and another add one of the same name.
-func (p *resourcePool) apply(from *ResourceSet, changes []objectChange) *ResourceSet {
+func (p *resourcePool) apply(from *ResourceSet, changes []resource.Change) *ResourceSet {
 	return p.derive(from, changes, nil)
 }
 
 // derive is like apply. The target is from itself for a result of RetainFrom, else nil.
-func (p *resourcePool) derive(from *ResourceSet, changes []objectChange, target *ResourceSet) *ResourceSet {
+func (p *resourcePool) derive(from *ResourceSet, changes []resource.Change, target *ResourceSet) *ResourceSet {
 	return p.getOrCreate(from.Type, from.hash.after(changes), func() *ResourceSet {
 		next := &ResourceSet{objects: from.objects.Copy(), delta: setDelta{from: from.version, target: target}}
 		for _, r := range changes {
-			if r.new == nil {
-				next.objects.Delete(r.old.FullName())
+			if r.New == nil {
+				next.objects.Delete(r.Old.FullName())
 			}
 		}
 		for _, r := range changes {
-			if r.new != nil {
-				next.objects.Set(r.new.FullName(), r.new)
-				next.delta.changed = append(next.delta.changed, r.new)
+			if r.New != nil {
+				next.objects.Set(r.New.FullName(), r.New)
+				next.delta.changed = append(next.delta.changed, r.New)
 			}
 		}
 		for _, r := range changes {
-			if r.new == nil && next.Get(r.old.FullName()) == nil {
-				next.delta.removed = append(next.delta.removed, r.old.FullName())
+			if r.New == nil && next.Get(r.Old.FullName()) == nil {
+				next.delta.removed = append(next.delta.removed, r.Old.FullName())
 			}
 		}
 		return next

@@ -87,7 +87,3 @@ func (s *ResourceSet) All() iter.Seq[*resource.Resource] {
 		s.objects.Scan(func(_ string, o *resource.Resource) bool { return yield(o) })
 	}
 }
-
-// objectChange is one object's change in a set: old is nil for a new object,
-// new for a removed one.
-type objectChange struct{ old, new *resource.Resource }

@@ -37,10 +37,10 @@ func newEntry(t testing.TB, name, host string) *resource.Resource {
 }
 
 // additions returns the changes that add objects.
-func additions(objects ...*resource.Resource) []objectChange {
-	var out []objectChange
+func additions(objects ...*resource.Resource) []resource.Change {
+	var out []resource.Change
 	for _, o := range objects {
-		out = append(out, objectChange{new: o})
+		out = append(out, resource.Change{New: o})
 	}
 	return out
 }
@@ -102,8 +102,8 @@ func TestDelta(t *testing.T) {
 	a, b, c := newEntry(t, "a", "a.mesh.internal"), newEntry(t, "b", "b.mesh.internal"), newEntry(t, "c", "c.mesh.internal")
 	b2 := newEntry(t, "b", "b2.mesh.internal")
 	first := setOf(s, resource.ServiceEntry, a, b)
-	second := s.apply(first, []objectChange{{new: c}})
-	third := s.apply(second, []objectChange{{old: b, new: b2}, {old: a}})
+	second := s.apply(first, []resource.Change{{New: c}})
+	third := s.apply(second, []resource.Change{{Old: b, New: b2}, {Old: a}})
 	const url = "networking.istio.io/v1/ServiceEntry"
 
 	versionOf := func(o *resource.Resource) string { return o.Version }
@@ -152,7 +152,7 @@ func TestEqualSetsAreShared(t *testing.T) {
 	a, b := newEntry(t, "a", "a.mesh.internal"), newEntry(t, "b", "b.mesh.internal")
 	empty := s.emptySet(resource.Types[resource.ServiceEntry])
 	one := s.apply(s.apply(empty, additions(a)), additions(b))
-	two := s.apply(s.apply(s.apply(empty, additions(b, a)), []objectChange{{old: a}}), additions(a))
+	two := s.apply(s.apply(s.apply(empty, additions(b, a)), []resource.Change{{Old: a}}), additions(a))
 	if one != two {
 		t.Fatalf("the same content gave two sets: %s and %s", one.Version(), two.Version())
 	}
@@ -161,7 +161,7 @@ func TestEqualSetsAreShared(t *testing.T) {
 	if &first[0] != &second[0] {
 		t.Error("the same message was encoded twice")
 	}
-	if back := s.apply(one, []objectChange{{old: a}, {old: b}}); back != empty {
+	if back := s.apply(one, []resource.Change{{Old: a}, {Old: b}}); back != empty {
 		t.Error("a set without objects is not the empty set")
 	}
 	if other := s.emptySet(resource.Types[resource.Gateway]); other.Version() == empty.Version() {
@@ -199,7 +199,7 @@ func TestDeltasLeadToSet(t *testing.T) {
 		history := []*ResourceSet{s.emptySet(resource.Types[resource.ServiceEntry])}
 		for range rapid.IntRange(1, 12).Draw(t, "steps") {
 			last := history[len(history)-1]
-			changes := map[string]objectChange{}
+			changes := map[string]resource.Change{}
 			for _, key := range rapid.SliceOfN(rapid.SampledFrom(keys), 0, 4).Draw(t, "keys") {
 				o := pool[key]
 				old := last.Get(o.FullName())
@@ -207,7 +207,7 @@ func TestDeltasLeadToSet(t *testing.T) {
 					o = nil
 				}
 				if old != nil || o != nil {
-					changes[key[:2]] = objectChange{old, o}
+					changes[key[:2]] = resource.Change{Old: old, New: o}
 				}
 			}
 			history = append(history, s.apply(last, slices.Collect(maps.Values(changes))))
@@ -273,9 +273,9 @@ func TestObjectIsReplaced(t *testing.T) {
 	s := newResourcePool()
 	one, other := newEntry(t, "a", "one.mesh.internal"), newEntry(t, "a", "other.mesh.internal")
 	before := setOf(s, resource.ServiceEntry, one)
-	for _, replacements := range [][]objectChange{
-		{{old: one}, {new: other}},
-		{{new: other}, {old: one}},
+	for _, replacements := range [][]resource.Change{
+		{{Old: one}, {New: other}},
+		{{New: other}, {Old: one}},
 	} {
 		s := newResourcePool() // each order needs a new pool, which does not have the other one's result
 		after := s.apply(before, replacements)

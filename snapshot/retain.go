@@ -57,7 +57,7 @@ const maxRetained = 8
 
 // retainers holds, for each type, the function that finds the objects to add to a set, or to
 // change in it, so that it provides everything that an older one does.
-var retainers = [resource.TypeCount]func(old, next *ResourceSet) []objectChange{
+var retainers = [resource.TypeCount]func(old, next *ResourceSet) []resource.Change{
 	resource.ServiceEntry:          retainHosts,
 	resource.DestinationRule:       retainSubsets,
 	resource.Gateway:               retainObjects,
@@ -68,10 +68,10 @@ var retainers = [resource.TypeCount]func(old, next *ResourceSet) []objectChange{
 }
 
 // retainObjects keeps objects that were removed.
-func retainObjects(old, next *ResourceSet) (kept []objectChange) {
+func retainObjects(old, next *ResourceSet) (kept []resource.Change) {
 	for _, name := range next.differingNames(old) {
 		if next.Get(name) == nil {
-			kept = append(kept, objectChange{new: old.Get(name)})
+			kept = append(kept, resource.Change{New: old.Get(name)})
 		}
 	}
 	return kept
@@ -79,16 +79,16 @@ func retainObjects(old, next *ResourceSet) (kept []objectChange) {
 
 // retainPolicies keeps security objects that were removed from their workloads, unless
 // another one still protects the workloads.
-func retainPolicies(old, next *ResourceSet) (kept []objectChange) {
+func retainPolicies(old, next *ResourceSet) (kept []resource.Change) {
 	for _, name := range next.differingNames(old) {
 		o, is := old.Get(name), next.Get(name)
 		switch {
 		case o == nil || is != nil && is.Workloads == o.Workloads:
 		case !onlyDenies(o) && next.hasPolicyFor(o.Namespace, o.Workloads):
 		case is == nil:
-			kept = append(kept, objectChange{new: o})
+			kept = append(kept, resource.Change{New: o})
 		default:
-			kept = append(kept, objectChange{new: retainedCopy(o, o.Namespace, specOf[proto.Message](o))})
+			kept = append(kept, resource.Change{New: retainedCopy(o, o.Namespace, specOf[proto.Message](o))})
 		}
 	}
 	return kept
@@ -114,7 +114,7 @@ func (s *ResourceSet) hasPolicyFor(namespace, workloads string) (found bool) {
 
 // retainSubsets keeps DestinationRules, their subsets and their port settings. The
 // newer rule for a host may be an object of another name.
-func retainSubsets(old, next *ResourceSet) (kept []objectChange) {
+func retainSubsets(old, next *ResourceSet) (kept []resource.Change) {
 	names := next.differingNames(old)
 	rules := map[string]*newerRule{}  // by ruleKey
 	public := map[string]*newerRule{} // by host: rules that every namespace sees
@@ -152,14 +152,14 @@ func retainSubsets(old, next *ResourceSet) (kept []objectChange) {
 		case spec.WorkloadSelector != nil && rules[ruleKey(o, &networking.DestinationRule{Host: spec.Host, ExportTo: spec.ExportTo})] != nil:
 			// The newer rule for all pods now applies to these pods too.
 		case next.Get(name) == nil:
-			kept = append(kept, objectChange{new: o})
+			kept = append(kept, resource.Change{New: o})
 		default:
-			kept = append(kept, objectChange{new: retainedCopy(o, o.Namespace, spec)})
+			kept = append(kept, resource.Change{New: retainedCopy(o, o.Namespace, spec)})
 		}
 	}
 	for _, r := range order {
 		if r.changed {
-			kept = append(kept, objectChange{old: r.object, new: withSpec(r.object, r.object.Namespace, r.object.Name, r.spec)})
+			kept = append(kept, resource.Change{Old: r.object, New: withSpec(r.object, r.object.Namespace, r.object.Name, r.spec)})
 		}
 	}
 	return kept
@@ -229,7 +229,7 @@ func specOf[T proto.Message](o *resource.Resource) T {
 
 // retainSidecarHosts adds to each Sidecar the hosts that older ones for the same
 // workloads name, and leaves out those that are new.
-func retainSidecarHosts(old, next *ResourceSet) (changes []objectChange) {
+func retainSidecarHosts(old, next *ResourceSet) (changes []resource.Change) {
 	names := next.differingNames(old)
 	older := map[string][]*networking.Sidecar{} // by namespace and workloads
 	for _, name := range names {
@@ -245,7 +245,7 @@ func retainSidecarHosts(old, next *ResourceSet) (changes []objectChange) {
 		}
 		before := older[o.Namespace+"/"+o.Workloads]
 		if len(before) == 0 {
-			changes = append(changes, objectChange{old: o})
+			changes = append(changes, resource.Change{Old: o})
 			continue
 		}
 		spec, widened := specOf[*networking.Sidecar](o), false
@@ -253,7 +253,7 @@ func retainSidecarHosts(old, next *ResourceSet) (changes []objectChange) {
 			widened = addHosts(spec, sidecar) || widened
 		}
 		if widened {
-			changes = append(changes, objectChange{old: o, new: withSpec(o, o.Namespace, o.Name, spec)})
+			changes = append(changes, resource.Change{Old: o, New: withSpec(o, o.Namespace, o.Name, spec)})
 		}
 	}
 	return changes

@@ -352,7 +352,7 @@ func TestRetainAfterDeletion(t *testing.T) {
 	s := newResourcePool()
 	gone := entryForHosts(t, "e", "a.x")
 	old := setOf(s, resource.ServiceEntry, gone, entryForHosts(t, "f", "b.x"))
-	next := s.apply(old, []objectChange{{old: gone}})
+	next := s.apply(old, []resource.Change{{Old: gone}})
 	if next.RetainFrom(old) != old {
 		t.Errorf("the result has %v", describeSet(t, next.RetainFrom(old)))
 	}
@@ -384,7 +384,7 @@ func BenchmarkRetainFrom(b *testing.B) {
 		i++
 		at := i % len(objects)
 		o := entryForHosts(b, objects[at].Name, fmt.Sprintf("v%d.x", i))
-		next := s.apply(set, []objectChange{{objects[at], o}})
+		next := s.apply(set, []resource.Change{{Old: objects[at], New: o}})
 		retained := next.RetainFrom(set)
 		if retained.Len() != len(objects)+1 || next.EncodeDelta(retained, "u") == nil {
 			b.Fatal("nothing is kept")
@@ -439,7 +439,7 @@ func TestRetainFromRandomSets(t *testing.T) {
 				next := s.emptySet(resource.Types[id])
 				from := []*ResourceSet{next}
 				for range rapid.IntRange(1, 8).Draw(rt, "steps") {
-					changes := map[string]objectChange{}
+					changes := map[string]resource.Change{}
 					for range rapid.IntRange(1, 3).Draw(rt, "changes") {
 						o := drawObject(rt)
 						old := next.Get(o.FullName())
@@ -447,10 +447,10 @@ func TestRetainFromRandomSets(t *testing.T) {
 							if old == nil {
 								continue
 							}
-							changes[o.FullName()] = objectChange{old: old}
+							changes[o.FullName()] = resource.Change{Old: old}
 							continue
 						}
-						changes[o.FullName()] = objectChange{old, o}
+						changes[o.FullName()] = resource.Change{Old: old, New: o}
 					}
 					next = s.apply(next, slices.Collect(maps.Values(changes)))
 					old := rapid.SampledFrom(from).Draw(rt, "from")

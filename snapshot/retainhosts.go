@@ -52,7 +52,7 @@ func (h *hostIndex) visibleTo(namespace, host string) []*newerEntry {
 // them. If a namespace now sees a host in another entry, retainHosts adds the missing
 // ports to that entry. An entry that stays also keeps the namespaces that saw it, and the labels by
 // which subsets selected its endpoints.
-func retainHosts(old, next *ResourceSet) (kept []objectChange) {
+func retainHosts(old, next *ResourceSet) (kept []resource.Change) {
 	names := next.differingNames(old)
 	now := &hostIndex{visible: map[string][]*newerEntry{}, inNamespace: map[string][]*newerEntry{}, byName: map[string]*newerEntry{}}
 	for _, name := range names {
@@ -89,18 +89,18 @@ func retainHosts(old, next *ResourceSet) (kept []objectChange) {
 			namespace = now.namespaceFor(o.Namespace, namespaces, hosts)
 		}
 		if next.Get(name) == nil && len(hosts) == len(spec.Hosts) && namespace == o.Namespace {
-			kept = append(kept, objectChange{new: o})
+			kept = append(kept, resource.Change{New: o})
 			continue
 		}
 		if namespace != o.Namespace {
 			spec.ExportTo = namespaces
 		}
 		spec.Hosts = hosts
-		kept = append(kept, objectChange{new: retainedCopy(o, namespace, spec)})
+		kept = append(kept, resource.Change{New: retainedCopy(o, namespace, spec)})
 	}
 	for _, e := range now.order {
 		if e.changed {
-			kept = append(kept, objectChange{old: e.object, new: withSpec(e.object, e.object.Namespace, e.object.Name, e.spec)})
+			kept = append(kept, resource.Change{Old: e.object, New: withSpec(e.object, e.object.Namespace, e.object.Name, e.spec)})
 		}
 	}
 	return kept

@@ -21,6 +21,8 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/admission"
 	"github.com/meshwright/meshwright/snapshot/affected"
+	"github.com/meshwright/meshwright/snapshot/diff"
+	"github.com/meshwright/meshwright/snapshot/lint"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -159,11 +161,11 @@ func describeServers(m *fleettest.MemoryStore) (out []string) {
 
 // validateWrite does all that precedes the proposal of a write, and returns its warnings.
 func validateWrite(old, next *state.Set, changes []state.Change) ([]string, error) {
-	valid, err := admission.ValidateChanges(context.Background(), old, next, changes, nil)
-	if err != nil {
+	d := diff.New(old, next, changes)
+	if err := admission.Validate(context.Background(), d, nil); err != nil {
 		return nil, err
 	}
-	return valid.Warnings(context.Background())
+	return lint.WriteWarnings(context.Background(), d, nil)
 }
 
 // retentionWarnings returns those warnings of the last write that are about retained or lost routes.

@@ -45,13 +45,13 @@ func (s setHash) subtract(other setHash) setHash {
 }
 
 // after returns the hash of a set of objects after some have changed.
-func (s setHash) after(changes []objectChange) setHash {
+func (s setHash) after(changes []resource.Change) setHash {
 	for _, c := range changes {
-		if c.old != nil {
-			s = s.subtract(hashOf(c.old.Hash[:]))
+		if c.Old != nil {
+			s = s.subtract(hashOf(c.Old.Hash[:]))
 		}
-		if c.new != nil {
-			s = s.add(hashOf(c.new.Hash[:]))
+		if c.New != nil {
+			s = s.add(hashOf(c.New.Hash[:]))
 		}
 	}
 	return s

@@ -9,7 +9,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/admission"
+	"github.com/meshwright/meshwright/snapshot/lint"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -135,7 +135,7 @@ func (s *Snapshot) Warnings(set *state.Set) []plan.Problem {
 	var out []plan.Problem
 	for unit := range s.unitsBelow("") {
 		if o := set.Get(unit); o != nil {
-			out = append(out, admission.UnitWarnings(set, o)...)
+			out = append(out, lint.UnitWarnings(set, o)...)
 		}
 	}
 	plan.SortProblems(out)

@@ -161,9 +161,9 @@ func (p *resourcePool) nextSummary(from *viewSummary, d clusterDelta) *viewSumma
 			of := from.ofType(resource.TypeID(id))
 			of.hash = of.hash.after(changes)
 			for _, c := range changes {
-				if c.old == nil {
+				if c.Old == nil {
 					of.objects++
-				} else if c.new == nil {
+				} else if c.New == nil {
 					of.objects--
 				}
 			}

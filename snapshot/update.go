@@ -5,7 +5,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/affected"
+	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
@@ -34,18 +34,18 @@ func (u *stateUpdate) applyChanges(changes []state.Change) {
 	if len(changes) == 0 {
 		return
 	}
-	for _, t := range transitions(u.old.set, u.next.set, changes) {
-		u.applyTransition(t)
+	for _, stage := range diff.New(u.old.set, u.next.set, changes).Stages() {
+		u.applyStage(stage)
 	}
 }
 
-func (u *stateUpdate) applyTransition(t *transition) {
-	units, touched, clustersOf := affected.ChangedClusters(t.old, t.next, t.changes)
+func (u *stateUpdate) applyStage(stage *diff.Diff) {
+	units := stage.Units()
 	made := make([][]rebuild, len(units))
-	forEach(len(units), maxWorkers(), func(i int) { made[i] = u.rebuildUnit(t, units[i], clustersOf) })
+	forEach(len(units), maxWorkers(), func(i int) { made[i] = u.rebuildUnit(stage, units[i]) })
 	deltas := map[intent.Path]clusterDelta{}
-	for cluster := range touched {
-		if t.includes(cluster) {
+	for cluster := range stage.WrittenClusters() {
+		if stage.Includes(cluster) {
 			deltas[cluster] = nil
 		}
 	}
@@ -72,11 +72,11 @@ type rebuild struct {
 
 // rebuildUnit generates one unit again for all built clusters that it concerns. For a
 // cluster without a snapshot, it also generates the unit's old output.
-func (u *stateUpdate) rebuildUnit(t *transition, path intent.Path, clustersOf affected.ClusterLister) []rebuild {
-	was, is := u.old.unitBuild(t.old, path, clustersOf), u.next.unitBuild(t.next, path, clustersOf)
+func (u *stateUpdate) rebuildUnit(stage *diff.Diff, path intent.Path) []rebuild {
+	was, is := u.old.unitBuild(stage.Old, path, stage.Clusters), u.next.unitBuild(stage.New, path, stage.Clusters)
 	var out []rebuild
-	for _, cluster := range clustersOfBoth(was, is) {
-		if !t.includes(cluster) || u.summaries[cluster] == nil {
+	for _, cluster := range state.UniteClusters(was.clusters, is.clusters) {
+		if !stage.Includes(cluster) || u.summaries[cluster] == nil {
 			continue
 		}
 		r := rebuild{cluster: cluster, reliable: true}

@@ -15,6 +15,7 @@ import (
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/metricstest"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -236,7 +237,7 @@ func TestMirrorFollowsReachability(t *testing.T) {
 		if isMirrored() != step.want {
 			t.Errorf("after %s, calls are mirrored: %v", step.ops[0].Path, !step.want)
 		}
-		diff, err := Preview(t.Context(), old, next, changes, nil)
+		diff, err := diff.New(old, next, changes).Preview(t.Context(), nil)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -1,6 +1,7 @@
 package snapshot
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"sync"
 
@@ -66,32 +67,14 @@ func (d clusterDelta) hashAfter(hash setHash) setHash {
 }
 
 // objectChanges returns the objects that differ, by type.
-func (d clusterDelta) objectChanges() (types [resource.TypeCount][]objectChange) {
-	type name struct {
-		id              resource.TypeID
-		namespace, name string
-	}
-	nameOf := func(o *resource.Resource) name { return name{o.Type.ID, o.Namespace, o.Name} }
-	gone := map[name]*resource.Resource{} // of all units, because a shared object can move to another
+func (d clusterDelta) objectChanges() (types [resource.TypeCount][]resource.Change) {
+	var old, next []*resource.Resource // of all units, because a shared object can move to another unit
 	for _, c := range d {
-		for _, o := range c.old.orNothing().objects {
-			gone[nameOf(o)] = o
-		}
+		old, next = append(old, c.old.orNothing().objects...), append(next, c.new.orNothing().objects...)
 	}
-	for _, c := range d {
-		for _, o := range c.new.orNothing().objects {
-			if old := gone[nameOf(o)]; !sameObject(old, o) {
-				types[o.Type.ID] = append(types[o.Type.ID], objectChange{old, o})
-			}
-			delete(gone, nameOf(o))
-		}
-	}
-	for _, c := range d {
-		for _, o := range c.old.orNothing().objects {
-			if gone[nameOf(o)] != nil {
-				types[o.Type.ID] = append(types[o.Type.ID], objectChange{old: o})
-			}
-		}
+	for _, c := range resource.Compare(old, next) {
+		id := cmp.Or(c.New, c.Old).Type.ID
+		types[id] = append(types[id], c)
 	}
 	return types
 }

@@ -48,6 +48,14 @@ type ClusterDiff struct {
 	Added   []map[string]any `json:"added"`   // manifests
 	Changed []ObjectPatch    `json:"changed"`
 	Removed []ObjectRef      `json:"removed"`
+
+	Delivery DeliveryChange `json:"delivery,omitzero"`
+}
+
+// DeliveryChange says that a cluster receives its objects through another channel.
+type DeliveryChange struct {
+	From intent.Delivery `json:"from"`
+	To   intent.Delivery `json:"to"`
 }
 
 // ObjectPatch is the change of a generated object as a JSON merge patch (RFC 7396).

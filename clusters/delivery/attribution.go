@@ -1,6 +1,7 @@
 package delivery
 
 import (
+	"context"
 	"maps"
 	"slices"
 	"sync"
@@ -9,6 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot"
+	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -105,12 +107,11 @@ type changedObjects struct {
 
 // of returns the objects that a rollout changes, by cluster. They are generated again for each revision.
 func (c *changedObjectsCache) of(set *state.Set, rollout *intent.Object) map[intent.Path]map[response.ObjectRef]bool {
-	staged := set.WithRollout(rollout)
 	c.mu.Lock()
 	known := c.byRollout[rollout.Path]
 	if known == nil || known.revision != set.Revision() {
 		known = &changedObjects{set.Revision(), sync.OnceValue(func() map[intent.Path]map[response.ObjectRef]bool {
-			return snapshot.ChangedObjects(set, staged, set.ChangesTo(staged, set.RolloutPathsApart(staged)))
+			return objectsByCluster(diff.OfRollout(set, rollout))
 		})}
 		if c.byRollout == nil {
 			c.byRollout = map[intent.Path]*changedObjects{}
@@ -120,4 +121,21 @@ func (c *changedObjectsCache) of(set *state.Set, rollout *intent.Object) map[int
 	}
 	c.mu.Unlock()
 	return known.byCluster()
+}
+
+// objectsByCluster returns the objects that differ on each cluster. Clusters with the same changes share a map.
+func objectsByCluster(d *diff.Diff) map[intent.Path]map[response.ObjectRef]bool {
+	out := map[intent.Path]map[response.ObjectRef]bool{}
+	// Requests share the result, so none of them may cancel the work. There is no other error.
+	effects, _ := d.Effects(context.Background())
+	for _, e := range effects {
+		refs := make(map[response.ObjectRef]bool, len(e.Objects))
+		for _, c := range e.Objects {
+			refs[diff.RefOf(c)] = true
+		}
+		for _, cluster := range e.Clusters {
+			out[cluster] = refs
+		}
+	}
+	return out
 }

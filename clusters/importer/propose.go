@@ -13,7 +13,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -114,7 +114,8 @@ func (c *Cluster) match(namespace string, g guess, known map[string][]*candidate
 	}
 	used = map[*candidate]bool{}
 	for _, unit := range plan.ClusterUnits(set, c.Path) {
-		configs, problems := generate.Configs(plan.Build(set, set.Get(unit), set.Get(c.Path)))
+		generated := diff.Generate(set, set.Get(unit), set.Get(c.Path))
+		configs, problems := generated.Configs, generated.Problems
 		if len(problems) > 0 {
 			return nil, false
 		}

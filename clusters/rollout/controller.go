@@ -21,6 +21,7 @@ import (
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/affected"
+	"github.com/meshwright/meshwright/snapshot/diff"
 )
 
 // Store is the replicated store.
@@ -142,8 +143,7 @@ func (c *Controller) isAffected(old, set *state.Set, o *intent.Object) bool {
 	if len(written) == 0 {
 		return false
 	}
-	next, changes := stagedChange(set, o)
-	own, _ := affected.Units(set, next, changes)
+	own := diff.OfRollout(set, o).Units()
 	return slices.ContainsFunc(written, func(p intent.Path) bool { return hasPath(own, p) })
 }
 

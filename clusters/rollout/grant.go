@@ -7,6 +7,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/grant"
 )
 
@@ -24,7 +25,7 @@ func LostGrant(ctx context.Context, set *state.Set, rollout *intent.Object) stri
 	ops := slices.DeleteFunc(slices.Clone(rollout.Spec.(*intent.RolloutSpec).Ops), func(op intent.Op) bool { return staged.Get(op.Path) == set.Get(op.Path) })
 	err := grant.CheckIntents(staged, ops)
 	if err == nil {
-		err = grant.CheckObjects(ctx, staged, ops)
+		err = grant.CheckObjects(ctx, diff.OfRollout(set, rollout), ops)
 	}
 	if err == nil {
 		return ""

@@ -13,9 +13,8 @@ import (
 	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/admission"
-	"github.com/meshwright/meshwright/snapshot/affected"
+	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/traffic"
 )
 
@@ -33,13 +32,13 @@ func isOfOtherTenant(set *state.Set, projects []intent.Path, p intent.Path) bool
 }
 
 // newImpact returns the impact of changes on some of the units that they affect.
-func newImpact(ctx context.Context, old, next *state.Set, changes []state.Change, units []intent.Path) (*impact, error) {
-	clusters, err := snapshot.ChangedClusters(ctx, old, next, changes)
+func newImpact(ctx context.Context, d *diff.Diff, units []intent.Path) (*impact, error) {
+	clusters, err := d.ChangedClusters(ctx)
 	if err != nil {
 		return nil, err
 	}
 	out := impact{units: units, clusters: clusters}
-	all, err := traffic.Dependencies(ctx, old, next, units)
+	all, err := traffic.Dependencies(ctx, d.Old, d.New, units)
 	if errors.Is(err, traffic.ErrTooLarge) {
 		return nil, intent.Errorf(intent.Invalid, "the change concerns too many pairs of a calling and a serving cluster to put them in order: roll out fewer services at a time")
 	} else if err != nil {
@@ -68,9 +67,9 @@ func hasPath(sorted []intent.Path, p intent.Path) bool {
 // Plan returns the steps in which clusters get the changes between two Sets, and warnings about
 // where they differ from the strategy, which must be valid. There are no steps if no cluster's
 // objects change. A refusal is an [intent.Error].
-func Plan(ctx context.Context, old, next *state.Set, changes []state.Change, s *waves.Strategy) (steps []waves.Step, warnings []string, err error) {
-	units, _ := affected.Units(old, next, changes)
-	change, err := newImpact(ctx, old, next, changes, units)
+func Plan(ctx context.Context, d *diff.Diff, s *waves.Strategy) (steps []waves.Step, warnings []string, err error) {
+	old := d.Old
+	change, err := newImpact(ctx, d, d.Units())
 	if err != nil || len(change.clusters) == 0 {
 		return nil, nil, err
 	}
@@ -96,12 +95,6 @@ func withoutFailover(all []traffic.Dependency) []traffic.Dependency {
 	return slices.DeleteFunc(slices.Clone(all), func(d traffic.Dependency) bool { return d.IsFailover })
 }
 
-// stagedChange returns the Set with the change of an active rollout, and the differences.
-func stagedChange(set *state.Set, rollout *intent.Object) (*state.Set, []state.Change) {
-	next := set.WithRollout(rollout)
-	return next, set.ChangesTo(next, set.RolloutPathsApart(next))
-}
-
 // FindOverlapping returns those of some rollouts that affect one of the services among the units of a change
 // to some projects. The order of each rollout holds only without the other.
 func FindOverlapping(set *state.Set, units, projects []intent.Path, others []*intent.Object) (found []*intent.Object) {
@@ -112,9 +105,7 @@ func FindOverlapping(set *state.Set, units, projects []intent.Path, others []*in
 		if len(services) == 0 {
 			continue
 		}
-		next, changes := stagedChange(set, o)
-		theirs, _ := affected.Units(set, next, changes)
-		if slices.ContainsFunc(theirs, func(p intent.Path) bool { return hasPath(services, p) }) {
+		if slices.ContainsFunc(diff.OfRollout(set, o).Units(), func(p intent.Path) bool { return hasPath(services, p) }) {
 			found = append(found, o)
 		}
 	}
@@ -196,15 +187,14 @@ func namedClusters(set *state.Set, w waves.Wave) ([]intent.Path, error) {
 // Verify returns why the steps of an active rollout are no longer safe after later writes, or nil.
 // Clusters that are in no step get the change at the end.
 func Verify(ctx context.Context, set *state.Set, rollout *intent.Object) error {
-	next, changes := stagedChange(set, rollout)
+	staged := diff.OfRollout(set, rollout)
 	projects := rollout.Spec.(*intent.RolloutSpec).Projects
 	isIgnored := func(p intent.Path) bool { return isOfOtherTenant(set, projects, p) }
-	_, err := admission.ValidateChanges(ctx, set, next, changes, nil)
+	err := admission.Validate(ctx, staged, nil)
 	if refusal, ok := errors.AsType[*intent.Error](err); err != nil && (!ok || !isIgnored(refusal.Path)) {
 		return err
 	}
-	units, _ := affected.Units(set, next, changes)
-	change, err := newImpact(ctx, set, next, changes, slices.DeleteFunc(units, isIgnored))
+	change, err := newImpact(ctx, staged, slices.DeleteFunc(staged.Units(), isIgnored))
 	if err != nil {
 		return err
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/diff"
 )
 
 var rulePath = fleettest.InboundPath(0, 0) + "/routing-rules/split"
@@ -54,7 +55,7 @@ func startCommand(set *state.Set, s waves.Strategy, ops ...intent.Op) (c rules.C
 		return c, nil, err
 	}
 	c.Rollout = &rules.RolloutPlan{Strategy: s}
-	c.Rollout.Steps, warnings, err = Plan(context.Background(), set, next, result.Changes, &s)
+	c.Rollout.Steps, warnings, err = Plan(context.Background(), diff.New(set, next, result.Changes), &s)
 	return c, warnings, err
 }
 

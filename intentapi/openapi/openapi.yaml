@@ -2500,6 +2500,14 @@ components:
                     name: { type: string }
                     patch: { type: object, description: 'A JSON merge patch (RFC 7396). After 512 KiB of a preview it is left out, added objects have only their names, and a warning says so.' }
               removed: { type: array, items: { $ref: '#/components/schemas/ObjectRef' } }
+              delivery:
+                type: object
+                description: 'Present if the cluster would receive its objects through another channel.'
+                required: [from, to]
+                additionalProperties: false
+                properties:
+                  from: { type: string }
+                  to: { type: string }
         warnings: { $ref: '#/components/schemas/Strings', description: 'The warnings that the write would return.' }
         clusterGroups: { $ref: '#/components/schemas/ClusterGroups' }
     ClusterGroups:

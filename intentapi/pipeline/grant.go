@@ -59,7 +59,7 @@ func checkObjectGrants(ctx context.Context, w *write) error {
 	if !w.command.Confined {
 		return nil
 	}
-	return grant.CheckObjects(ctx, w.diff.New, w.changingOps())
+	return grant.CheckObjects(ctx, w.diff, w.changingOps())
 }
 
 // checkRolloutGrants rejects a tenant's metric query that is not granted. It also rejects an action that would

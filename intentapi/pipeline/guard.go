@@ -31,9 +31,12 @@ func guardLosses(ctx context.Context, w *write) error {
 	if !isGuarded || w.Consent.ToAll {
 		return nil
 	}
-	report, err := traffic.Losses(ctx, w.diff.Old, w.diff.New, w.diff.Changes, w.Consent.ToObjects, w.caller.CanSee)
+	report, err := traffic.Losses(ctx, w.diff, w.Consent.ToObjects, w.caller.CanSee)
 	if err != nil {
 		return err
+	}
+	for _, service := range report.Retired {
+		w.warnings = append(w.warnings, document.Name(service)+" is retired: if any of its pods still run, no policy protects them")
 	}
 	losses := report.Lines()
 	if w.command.Kind == rules.Restore {

@@ -124,7 +124,7 @@ func planRollout(ctx context.Context, w *write) error {
 	if err != nil {
 		return err
 	}
-	steps, warnings, err := rollout.Plan(ctx, inWaves.Old, inWaves.New, inWaves.Changes, w.Strategy)
+	steps, warnings, err := rollout.Plan(ctx, inWaves, w.Strategy)
 	if err != nil {
 		return err
 	}

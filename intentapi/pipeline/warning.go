@@ -2,14 +2,15 @@ package pipeline
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/admission"
 	"github.com/meshwright/meshwright/snapshot/grant"
+	"github.com/meshwright/meshwright/snapshot/lint"
 )
 
 // lintIntents warns of legal but unwise settings, and of problems on some clusters. A write that changes nothing
@@ -19,9 +20,9 @@ func lintIntents(ctx context.Context, w *write) ([]string, error) {
 	case w.SkipLint || !w.isValidated():
 		return nil, nil
 	case len(w.diff.Changes) == 0:
-		return admission.CurrentWarnings(ctx, w.set, w.caller.CanRead, intent.PathsOf(w.command.Ops)...)
+		return lint.CurrentWarnings(ctx, w.set, w.caller.CanRead, intent.PathsOf(w.command.Ops)...)
 	}
-	return w.valid.Warnings(ctx)
+	return lint.WriteWarnings(ctx, w.diff, w.caller.CanRead)
 }
 
 // warnOfSuccessor warns while the store may have been replaced. It does not name the agent's cluster, because
@@ -44,7 +45,29 @@ func warnOfNewTimeline(_ context.Context, w *write) ([]string, error) {
 
 // warnOfHeldClusters names the clusters whose objects the write changes, but whose agents are holding back updates.
 func warnOfHeldClusters(ctx context.Context, w *write) ([]string, error) {
-	return nil, nil
+	if w.command.Kind == rules.Quarantine || !w.mayAffectHeldCluster() { // the response to a quarantine names them all
+		return nil, nil
+	}
+	changed, err := w.diff.ChangedClusters(ctx)
+	held := slices.DeleteFunc(changed, func(cluster intent.Path) bool { return !w.set.IsHeld(cluster) })
+	if err != nil || len(held) == 0 {
+		return nil, err
+	}
+	return []string{"the write does not reach " + w.set.DescribeClusters(held) + ", where an agent holds back updates: see `meshwright cluster accept --help`"}, nil
+}
+
+// mayAffectHeldCluster is much cheaper than comparing the objects.
+func (w *write) mayAffectHeldCluster() bool {
+	if !w.set.HasAcknowledgments("") {
+		return false
+	}
+	var lists [][]intent.Path
+	for _, unit := range w.diff.Units() {
+		for _, set := range []*state.Set{w.diff.Old, w.diff.New} {
+			lists = append(lists, w.diff.Clusters(set, set.Get(unit)))
+		}
+	}
+	return slices.ContainsFunc(state.UniteClusters(lists...), w.set.IsHeld)
 }
 
 func warnOfGrants(_ context.Context, w *write) ([]string, error) {

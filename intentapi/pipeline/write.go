@@ -87,7 +87,6 @@ type write struct {
 	command  rules.Command
 	decision *rules.Decision
 	diff     *diff.Diff
-	valid    *admission.ValidWrite
 	losses   []string
 	warnings []string
 }
@@ -128,12 +127,11 @@ func applyRules(_ context.Context, w *write) (err error) {
 }
 
 // validateObjects runs Istio's validation on the generated objects.
-func validateObjects(ctx context.Context, w *write) (err error) {
-	if !w.isValidated() || len(w.diff.Changes) == 0 {
+func validateObjects(ctx context.Context, w *write) error {
+	if !w.isValidated() {
 		return nil
 	}
-	w.valid, err = admission.ValidateChanges(ctx, w.diff.Old, w.diff.New, w.diff.Changes, w.caller.CanRead)
-	return err
+	return admission.Validate(ctx, w.diff, w.caller.CanRead)
 }
 
 // isValidated reports whether the write can give clusters objects that were never validated. The changes of a rollout

@@ -24,6 +24,12 @@ func (s *Set) HasAgent(cluster intent.Path) bool {
 	return s.AgentReport(cluster).Agent != nil || s.Get(intent.AgentPath(cluster)) != nil && !hasOnlyRevocation
 }
 
+// IsHeld reports whether the agent of a cluster has last reported that it holds back an update.
+func (s *Set) IsHeld(cluster intent.Path) bool {
+	report := s.AgentReport(cluster).Agent
+	return report != nil && report.HeldBack != ""
+}
+
 // HasJoinedAgent reports whether an agent of a cluster has joined, or has ever reported. Unlike for
 // [Set.HasAgent], an unused join token does not count.
 func (s *Set) HasJoinedAgent(cluster intent.Path) bool {

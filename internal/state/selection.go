@@ -235,7 +235,7 @@ func UniteClusters(lists ...[]intent.Path) []intent.Path {
 		isSame := func(other []intent.Path) bool { return len(other) == len(list) && &other[0] == &list[0] }
 		switch {
 		case len(list) == 0 || slices.ContainsFunc(lists[:i], isSame):
-		case union == nil:
+		case union == nil || slices.Equal(union, list):
 			union = list
 		default:
 			union = mergeClusters(union, list)

@@ -2,10 +2,6 @@ package admission
 
 import (
 	"fmt"
-	"slices"
-	"strings"
-
-	networking "istio.io/api/networking/v1alpha3"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
@@ -59,105 +55,4 @@ func decodeValid(o plan.RawObject) (*resource.Config, *field.Violation) {
 		return nil, &field.Violation{Field: "/spec/resource/spec", Message: err.Error()}
 	}
 	return r, nil
-}
-
-// istioResourceWarnings warns of an Istio resource that no cluster gets, and passes on the
-// warnings of Istio's validation.
-func istioResourceWarnings(set *state.Set, unit *intent.Object) []plan.Problem {
-	var out []plan.Problem
-	if len(plan.UnitClusters(set, unit)) == 0 {
-		out = append(out, plan.Problem{Intent: unit.Path, Message: "its selector matches no registered cluster, so no cluster gets it"})
-	}
-	if r, violation := generate.Decode(plan.IstioResource(set, unit)); violation == nil {
-		if warning, err := check.ValidateWithWarning(r); err == nil && warning != "" {
-			out = append(out, plan.Problem{Intent: unit.Path, Message: "Istio warns: " + warning})
-		}
-	}
-	return out
-}
-
-// sharedAddressWarnings warns of a ServiceEntry with the address and port of another one for other
-// hosts. A proxy has one listener for both, which can tell hosts apart only in HTTP requests.
-func sharedAddressWarnings(set *state.Set, unit *intent.Object) (out []plan.Problem) {
-	entry, namespaces := serviceEntryOf(set, unit)
-	for _, address := range entry.GetAddresses() {
-		for other := range set.ResourcesWithAddress(address) {
-			theirs, theirNamespaces := serviceEntryOf(set, other)
-			port, isShared := sharedConnectionPort(entry, theirs)
-			if !isShared || slices.Equal(entry.Hosts, theirs.Hosts) || !shareNamespace(namespaces, theirNamespaces) {
-				continue
-			}
-			if state.HaveCommonCluster(plan.UnitClusters(set, unit), plan.UnitClusters(set, other)) {
-				out = append(out, plan.NewProblem(unit.Path, "its ServiceEntry has address %s and port %d, and so has that of %s: "+
-					"proxies send the connections to both to one of them: give each its own address", address, port, other.Path))
-			}
-		}
-	}
-	return out
-}
-
-// serviceEntryOf returns the ServiceEntry of an Istio resource, or nil, and the namespaces that see it.
-func serviceEntryOf(set *state.Set, unit *intent.Object) (entry *networking.ServiceEntry, namespaces []string) {
-	if unit.Spec.(*intent.IstioResourceSpec).Resource.Kind != resource.Types[resource.ServiceEntry].Kind { // decoding is costly
-		return nil, nil
-	}
-	r, violation := generate.Decode(plan.IstioResource(set, unit))
-	if violation != nil {
-		return nil, nil
-	}
-	entry, _ = r.Spec.(*networking.ServiceEntry)
-	return entry, resource.VisibleNamespaces(r.Namespace, entry.GetExportTo())
-}
-
-// sharedConnectionPort returns a port of two ServiceEntries that is not an HTTP port of both.
-func sharedConnectionPort(a, b *networking.ServiceEntry) (number uint32, isShared bool) {
-	isHTTP := func(port *networking.ServicePort) bool {
-		return intent.Protocol(strings.ToUpper(port.Protocol)).IsHTTP()
-	}
-	for _, port := range a.GetPorts() {
-		for _, other := range b.GetPorts() {
-			if port.Number == other.Number && (!isHTTP(port) || !isHTTP(other)) {
-				return port.Number, true
-			}
-		}
-	}
-	return 0, false
-}
-
-// shareNamespace reports whether two results of [resource.VisibleNamespaces] have a namespace in common.
-func shareNamespace(a, b []string) bool {
-	return slices.Contains(b, "*") || slices.ContainsFunc(a, func(namespace string) bool { return namespace == "*" || slices.Contains(b, namespace) })
-}
-
-// firstWithoutWasmPlugins is the release 1.x from which on istiod turns WasmPlugins into
-// TrafficExtensions, but only those of the API server.
-const firstWithoutWasmPlugins = 30
-
-// wasmPluginWarnings warns of a WasmPlugin that istiods get over xDS, and don't use.
-func wasmPluginWarnings(_ *state.Set, unit *intent.Object) clusterWarner {
-	spec := unit.Spec.(*intent.IstioResourceSpec)
-	if spec.Resource.Kind != resource.Types[resource.WasmPlugin].Kind {
-		return nil
-	}
-	return warnWhere("istiod uses a WasmPlugin only if it is in the API server: write a TrafficExtension, or install it with `meshwright install --channel all`", func(cluster *intent.Object) bool {
-		return cluster.Spec.(*intent.ClusterSpec).Delivery != intent.DeliverBundle && plan.ReleaseOf(cluster) >= firstWithoutWasmPlugins
-	})
-}
-
-// addresslessEntryWarnings warns of a ServiceEntry that would get a port's calls for all hosts. In the API
-// server istiod would allocate an address for it, but it allocates none for the objects of a config source.
-func addresslessEntryWarnings(set *state.Set, unit *intent.Object) clusterWarner {
-	entry, _ := serviceEntryOf(set, unit)
-	if entry == nil || len(entry.Addresses) > 0 || entry.Resolution == networking.ServiceEntry_NONE {
-		return nil
-	}
-	for _, port := range entry.Ports {
-		if p := intent.Protocol(strings.ToUpper(port.Protocol)); !p.IsHTTP() && !p.IsTLS() && p != "UDP" {
-			message := fmt.Sprintf("it gets the calls to port %d of every host, because istiod allocates no address for a ServiceEntry from Meshwright: give it addresses, or write an outbound intent", port.Number)
-			return warnWhere(message, func(cluster *intent.Object) bool {
-				return cluster.Spec.(*intent.ClusterSpec).Delivery != intent.DeliverBundle
-			})
-		}
-	}
-	return nil
 }

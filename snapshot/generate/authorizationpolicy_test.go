@@ -15,6 +15,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/resource"
 	"github.com/meshwright/meshwright/snapshot/traffic"
 )
@@ -140,7 +141,7 @@ func TestDeletions(t *testing.T) {
 				if err == nil {
 					err = m.Apply(op)
 				}
-				report, _ := traffic.Losses(t.Context(), old, m.Set(), old.ChangesTo(m.Set(), []intent.Path{op.Path}), nil, nil)
+				report, _ := traffic.Losses(t.Context(), diff.New(old, m.Set(), old.ChangesTo(m.Set(), []intent.Path{op.Path})), nil, nil)
 				losses = report.Effects
 			}
 			var refusal *intent.Error

@@ -17,8 +17,8 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/golden"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
-	"github.com/meshwright/meshwright/snapshot/admission"
 	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/snapshot/lint"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -129,7 +129,7 @@ func manifestsOf(t testing.TB, resources []resource.Config) []map[string]any {
 // allWarnings returns the warnings about all units, as a golden has them.
 func allWarnings(set *state.Set) (text string) {
 	for _, unit := range allUnits(set) {
-		for _, w := range admission.UnitWarnings(set, unit) {
+		for _, w := range lint.UnitWarnings(set, unit) {
 			text += fmt.Sprintf("%s: %s\n", w.Intent, w.Message)
 		}
 	}

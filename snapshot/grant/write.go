@@ -8,7 +8,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -52,15 +52,15 @@ func CheckOperations(set *state.Set, ops []intent.Op) error {
 
 // CheckObjects checks the objects that the written intents generate on each of their clusters.
 // If ctx ends, it stops before the next service and returns the error of ctx.
-func CheckObjects(ctx context.Context, next *state.Set, ops []intent.Op) error {
-	listed := map[intent.Path]bool{}
+func CheckObjects(ctx context.Context, d *diff.Diff, ops []intent.Op) error {
+	next, listed := d.New, map[intent.Path]bool{}
 	err := checkEach(next, ops, func(p *project, op intent.Op) *intent.Error {
 		for _, unit := range unitsOf(next, op.Path, listed) {
 			if ctx.Err() != nil {
 				break
 			}
 			var v field.Violations
-			for _, fault := range p.checkUnit(unit) {
+			for _, fault := range p.checkUnit(d, unit) {
 				v.Add("%s", fault)
 			}
 			if err := p.refuse(unit.Path, v.All()); err != nil {
@@ -151,7 +151,7 @@ func partsOf(set *state.Set, unit *intent.Object) []intent.Path {
 }
 
 // checkUnit returns the faults of a unit on the first cluster that has any.
-func (p *project) checkUnit(unit *intent.Object) (faults []string) {
+func (p *project) checkUnit(d *diff.Diff, unit *intent.Object) (faults []string) {
 	scope, clusters := newUnitScope(p, unit), plan.UnitClusters(p.set, unit)
 	if !p.clusters[intent.AllClusters] {
 		for _, cluster := range p.set.RecordsOf(clusters) {
@@ -163,9 +163,10 @@ func (p *project) checkUnit(unit *intent.Object) (faults []string) {
 	if unit.Kind() == intent.KindIstioResource { // its claims are its object, which is the same everywhere
 		return nil
 	}
-	for _, equal := range plan.VariantsOf(p.set, unit).Partition(p.set, clusters) {
-		scope.plan = plan.Build(p.set, unit, p.set.Get(equal[0]))
-		configs, _ := generate.Configs(scope.plan)
+	for class := range d.Classifier(d.New, unit).Partition(clusters) {
+		out := class.Output()
+		configs := out.Configs
+		scope.plan = out.Plan
 		for i := range configs {
 			// Where an admin grants two projects one namespace or Secret, some objects serve both.
 			if !slices.ContainsFunc(configs[i].Origins, func(origin intent.Path) bool { return origin.Project() != p.path }) {

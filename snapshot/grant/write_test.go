@@ -16,6 +16,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -111,7 +112,7 @@ func TestClaimsCoverObjects(t *testing.T) {
 			}
 		}
 		for _, ops := range writes {
-			if err := CheckObjects(t.Context(), a.set, ops); err != nil {
+			if err := CheckObjects(t.Context(), diff.New(a.set, a.set, nil), ops); err != nil {
 				t.Error(err)
 			}
 		}
@@ -124,7 +125,7 @@ func TestObjectsNeedGrants(t *testing.T) {
 	for _, name := range []string{"public-name", "external-credential", "external-tcp", "jwt", "outbound-static-tcp"} {
 		a, writes := newAdmin(t, fleettest.ReadFleet(t, "../generate/testdata/"+name+"/in.yaml"), added)
 		for _, ops := range writes {
-			for err := CheckObjects(t.Context(), a.set, ops); err != nil; err = CheckObjects(t.Context(), a.set, ops) {
+			for err := CheckObjects(t.Context(), diff.New(a.set, a.set, nil), ops); err != nil; err = CheckObjects(t.Context(), diff.New(a.set, a.set, nil), ops) {
 				if !a.follow(err) {
 					t.Fatalf("%s: no grant allows an object: %v", name, err)
 				}

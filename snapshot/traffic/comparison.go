@@ -10,6 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/affected"
+	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -18,8 +19,8 @@ import (
 // AddEffects adds to a preview the effects of the changes between two Sets on calls: its Traffic, Drains and
 // Notes, and the groups of clusters that these mention. canSee is as in a [Query]. If the error is [ErrTooLarge],
 // only Traffic is missing.
-func AddEffects(ctx context.Context, p *response.Preview, old, next *state.Set, changes []state.Change, canSee func(cluster intent.Path, intents ...intent.Path) bool) error {
-	return newComparison(newFleet(canSee, old, next), changes, p.ClusterGroups).addTo(ctx, p)
+func AddEffects(ctx context.Context, p *response.Preview, d *diff.Diff, canSee func(cluster intent.Path, intents ...intent.Path) bool) error {
+	return newComparison(newFleet(canSee, d.Old, d.New), d.Changes, p.ClusterGroups).addTo(ctx, p)
 }
 
 // Compare returns how calls change between two Sets: those that become possible or impossible, or that are

@@ -10,12 +10,13 @@ import (
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/golden"
+	"github.com/meshwright/meshwright/snapshot/diff"
 )
 
 func effectsOf(t testing.TB, old, next *state.Set, changes []state.Change) *response.Preview {
 	t.Helper()
 	var p response.Preview
-	if err := AddEffects(t.Context(), &p, old, next, changes, nil); err != nil {
+	if err := AddEffects(t.Context(), &p, diff.New(old, next, changes), nil); err != nil {
 		t.Fatal(err)
 	}
 	return &p

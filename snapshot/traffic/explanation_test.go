@@ -16,6 +16,7 @@ import (
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -143,7 +144,7 @@ func TestSuggestionsRevokeNothing(t *testing.T) {
 						t.Errorf("%s: with the document for %+v, %s", name, q, c.Text)
 					}
 				}
-				if losses := must(Losses(t.Context(), set, next, result.Changes, nil, nil)); len(losses.Effects) > 0 {
+				if losses := must(Losses(t.Context(), diff.New(set, next, result.Changes), nil, nil)); len(losses.Effects) > 0 {
 					t.Errorf("%s: the document for %+v needs a confirmation: %v", name, q, losses)
 				}
 			}

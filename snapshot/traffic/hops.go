@@ -10,6 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -126,7 +127,7 @@ func hidingGroup(set *state.Set, cluster *intent.Object, namespace, hostNamespac
 	if group == nil {
 		return ""
 	}
-	planned := plan.Build(set, group, cluster).Group
+	planned := diff.Generate(set, group, cluster).Plan.Group
 	if planned == nil || planned.SidecarScope == nil || slices.ContainsFunc(planned.SidecarScope.Hosts, func(entry string) bool {
 		in, name, _ := strings.Cut(entry, "/")
 		return (in == "*" || in == hostNamespace || in == "." && namespace == hostNamespace) && matchesHost(host, name)

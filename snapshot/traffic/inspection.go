@@ -9,6 +9,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/generate"
 	"github.com/meshwright/meshwright/snapshot/internal/ambient"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -18,6 +19,7 @@ import (
 // An inspection finds the pods whose policies may differ between two Sets, and compares their
 // protection once for all clusters with equal variants.
 type inspection struct {
+	diff      *diff.Diff
 	old, next *state.Set
 	only      []intent.Path // the clusters to look at, in path order; nil for all
 
@@ -26,9 +28,9 @@ type inspection struct {
 	records map[clusterList][][2]*intent.Object // in old and next
 }
 
-func newInspection(old, next *state.Set) *inspection {
+func newInspection(d *diff.Diff) *inspection {
 	return &inspection{
-		old: old, next: next, decoded: map[rawUnit][]rawPolicy{}, raw: map[rawNamespace][]rawPolicy{},
+		diff: d, old: d.Old, next: d.New, decoded: map[rawUnit][]rawPolicy{}, raw: map[rawNamespace][]rawPolicy{},
 		records: map[clusterList][][2]*intent.Object{},
 	}
 }
@@ -317,13 +319,10 @@ func (c *inspection) resourcesOf(set *state.Set, t *target, root string) []rawPo
 	return out
 }
 
-// A contributor is a unit that may have policies for some pods. It numbers its variants.
+// A contributor is a unit that may have policies for some pods.
 type contributor struct {
-	clusters  []intent.Path // those that get the policies and have not been asked for yet
-	variantOf func(*intent.Object) plan.Variant
-	numbers   map[plan.Variant]int
-	last      plan.Variant // most clusters are like the one before
-	number    int
+	clusters []intent.Path // those that get the policies and have not been asked for yet
+	*diff.Classifier
 }
 
 // numberOf returns equal numbers for clusters on which the unit has the same policies, and 0 if it has none.
@@ -336,17 +335,13 @@ func (u *contributor) numberOf(cluster *intent.Object) int {
 		return 0
 	}
 	u.clusters = u.clusters[1:]
-	if variant := u.variantOf(cluster); u.number == 0 || variant != u.last {
-		u.last, u.number = variant, cmp.Or(u.numbers[variant], len(u.numbers)+1)
-		u.numbers[variant] = u.number
-	}
-	return u.number
+	return u.ClassOf(cluster).ID
 }
 
 func (c *inspection) contributorsOf(set *state.Set, t *target, root string) []*contributor {
 	out := []*contributor{}
 	add := func(unit *intent.Object, clusters []intent.Path) {
-		out = append(out, &contributor{clusters: state.CommonClusters(clusters, t.clusters), variantOf: plan.VariantsOf(set, unit), numbers: map[plan.Variant]int{}})
+		out = append(out, &contributor{clusters: state.CommonClusters(clusters, t.clusters), Classifier: c.diff.Classifier(set, unit)})
 	}
 	for _, inbound := range selectingInbounds(set, t) {
 		add(inbound, set.ServerClusters(inbound))
@@ -416,7 +411,7 @@ func (c *inspection) protectionOf(set *state.Set, t *target, cluster intent.Path
 	p.cluster = record.Spec.(*intent.ClusterSpec)
 	for _, inbound := range selectingInbounds(set, t) {
 		if set.IsAppOnCluster(inbound.Path.Group(), inbound.Spec.(*intent.InboundSpec).App, record) {
-			p.addInbound(inbound, record)
+			p.addInbound(c.diff, inbound, record)
 		}
 	}
 	revision := revisionOf(record)
@@ -435,7 +430,7 @@ func (c *inspection) compare(t *target, cluster intent.Path) (found []loss, subj
 		return nil, nil, nil
 	}
 	for _, inbound := range before.inbounds {
-		if !c.isRetired(inbound) {
+		if !isRetired(c.diff, inbound) {
 			subjects = append(subjects, inbound.Path)
 		}
 	}
@@ -458,18 +453,18 @@ func (c *inspection) compare(t *target, cluster intent.Path) (found []loss, subj
 // isRetired reports whether a unit of the old Set, which may be nil, is a service that the write deletes together
 // with the placement of its app. The writer has then stated that the pods are gone, provided that the group keeps
 // other apps, no service selects the pods, and no group places the app in their namespace.
-func (c *inspection) isRetired(unit *intent.Object) bool {
-	if unit == nil || unit.Kind() != intent.KindInbound || c.next.Get(unit.Path) != nil {
+func isRetired(d *diff.Diff, unit *intent.Object) bool {
+	if unit == nil || unit.Kind() != intent.KindInbound || d.New.Get(unit.Path) != nil {
 		return false
 	}
-	spec, namespace := unit.Spec.(*intent.InboundSpec), c.old.Namespace(unit.Path)
+	spec, namespace := unit.Spec.(*intent.InboundSpec), d.Old.Namespace(unit.Path)
 	placesApp := func(group *intent.Object) bool {
 		return slices.ContainsFunc(group.Spec.(*intent.GroupSpec).Placements, func(p intent.Placement) bool { return p.App == spec.App })
 	}
-	group := c.next.Get(unit.Path.Group())
+	group := d.New.Get(unit.Path.Group())
 	if group == nil || len(group.Spec.(*intent.GroupSpec).Placements) == 0 || placesApp(group) {
 		return false
 	}
-	isSelected := len(slices.Collect(c.next.InboundsSelecting(namespace, spec.AppLabel))) > 0
-	return !isSelected && !slices.ContainsFunc(slices.Collect(c.next.GroupsWithNamespace(namespace)), placesApp)
+	isSelected := len(slices.Collect(d.New.InboundsSelecting(namespace, spec.AppLabel))) > 0
+	return !isSelected && !slices.ContainsFunc(slices.Collect(d.New.GroupsWithNamespace(namespace)), placesApp)
 }

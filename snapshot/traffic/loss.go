@@ -11,7 +11,7 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/affected"
+	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
@@ -23,6 +23,7 @@ const maxLosses = 20
 type LossReport struct {
 	Effects []string      // one sentence for each loss
 	Objects []intent.Path // consent to these objects covers all losses; nil if a loss is hidden from the reader
+	Retired []intent.Path // the services that are deleted together with their apps, and need no consent
 }
 
 // Lines returns the effects, followed by the flag that confirms them.
@@ -44,7 +45,8 @@ func (r LossReport) Lines() []string {
 // Clusters that a rollout has reached, or will reach, are also judged with its change. The sentences name
 // only the intents and clusters that canSee allows; nil allows all.
 // It fails only if ctx ends.
-func Losses(ctx context.Context, old, next *state.Set, changes []state.Change, consented []intent.Path, canSee func(cluster intent.Path, intents ...intent.Path) bool) (LossReport, error) {
+func Losses(ctx context.Context, d *diff.Diff, consented []intent.Path, canSee func(cluster intent.Path, intents ...intent.Path) bool) (LossReport, error) {
+	old, next, changes := d.Old, d.New, d.Changes
 	if !slices.ContainsFunc(changes, mayCauseLoss) {
 		return LossReport{}, nil
 	}
@@ -55,7 +57,7 @@ func Losses(ctx context.Context, old, next *state.Set, changes []state.Change, c
 	for _, c := range changes {
 		found.changed[c.Path] = true
 	}
-	found.add(ctx, old, next, changes, func(intent.Path) bool { return true })
+	found.add(ctx, d, func(intent.Path) bool { return true })
 	for _, o := range old.ActiveRollouts() {
 		if old.MayDependOn(o) || !slices.Contains(next.ActiveRollouts(), o) {
 			found.addRollout(ctx, old, next, changes, o)
@@ -65,6 +67,11 @@ func Losses(ctx context.Context, old, next *state.Set, changes []state.Change, c
 		return LossReport{}, err
 	}
 	report := LossReport{Effects: found.sentences(old)}
+	for _, c := range changes {
+		if c.New == nil && isRetired(d, c.Old) {
+			report.Retired = append(report.Retired, c.Path)
+		}
+	}
 	if len(found.clusters[hiddenLoss]) == 0 {
 		report.Objects = sortedKeys(found.objects)
 	}
@@ -139,14 +146,14 @@ func (l *losses) addRollout(ctx context.Context, old, next *state.Set, changes [
 	}
 	old = old.WithRollout(o)
 	paths := append(old.RolloutPathsApart(next), state.ChangedPaths(changes)...)
-	l.add(ctx, old, next, old.ChangesTo(next, paths), counts)
+	l.add(ctx, diff.New(old, next, old.ChangesTo(next, paths)), counts)
 }
 
 // add adds the losses between two Sets on those clusters that count.
-func (l *losses) add(ctx context.Context, old, next *state.Set, changes []state.Change, counts func(cluster intent.Path) bool) {
+func (l *losses) add(ctx context.Context, d *diff.Diff, counts func(cluster intent.Path) bool) {
 	var touched []intent.Path
 	hasIntents, changesPlane := false, false
-	for _, c := range changes {
+	for _, c := range d.Changes {
 		switch c.Path.Kind() {
 		case intent.KindCluster:
 			touched = append(touched, c.Path)
@@ -157,12 +164,11 @@ func (l *losses) add(ctx context.Context, old, next *state.Set, changes []state.
 		}
 	}
 	slices.Sort(touched)
-	units, _ := affected.Units(old, next, changes)
-	c := newInspection(old, next)
+	units, c := d.Units(), newInspection(d)
 	if !hasIntents { // the record of one cluster takes no protection from the pods of another
 		c.only = touched
 		for _, cluster := range touched {
-			units = append(units, plan.ClusterUnits(old, cluster)...)
+			units = append(units, plan.ClusterUnits(d.Old, cluster)...)
 		}
 		units = sorted.Unique(units)
 	}
@@ -288,7 +294,7 @@ func (c *inspection) emptiedClusters(units []intent.Path, canSee func(intent.Pat
 		return false
 	}
 	for _, unit := range units {
-		if !counts(unit) || c.isRetired(c.old.Get(unit)) {
+		if !counts(unit) || isRetired(c.diff, c.old.Get(unit)) {
 			continue
 		}
 		for _, cluster := range withoutClusters(c.clustersOf(c.old, unit), c.clustersOf(c.next, unit)) {

@@ -15,6 +15,7 @@ import (
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/generate"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -199,14 +200,14 @@ func TestLosses(t *testing.T) {
 			store.MustApply(t, slices.Concat(label(0, "shop"), label(1, "shop"), label(2, "dc"), fleettest.GroupOps(t, 0, tierGroup("shop", "shop", "dc")), fleettest.ServiceOps(t, 0, 0))...)
 			store.MustApply(t, test.before...)
 			old, next, changes := store.MustChange(t, test.write...)
-			if diff := cmp.Diff(test.want, must(Losses(t.Context(), old, next, changes, nil, nil)).Effects); diff != "" {
+			if diff := cmp.Diff(test.want, must(Losses(t.Context(), diff.New(old, next, changes), nil, nil)).Effects); diff != "" {
 				t.Errorf("-want +got:\n%s", diff)
 			}
-			report := must(Losses(t.Context(), old, next, changes, nil, nil))
-			if left := must(Losses(t.Context(), old, next, changes, report.Objects, nil)).Lines(); left != nil {
+			report := must(Losses(t.Context(), diff.New(old, next, changes), nil, nil))
+			if left := must(Losses(t.Context(), diff.New(old, next, changes), report.Objects, nil)).Lines(); left != nil {
 				t.Errorf("consent to %v leaves %q", report.Objects, left)
 			}
-			hidden := must(Losses(t.Context(), old, next, changes, report.Objects, func(intent.Path, ...intent.Path) bool { return false })).Lines()
+			hidden := must(Losses(t.Context(), diff.New(old, next, changes), report.Objects, func(intent.Path, ...intent.Path) bool { return false })).Lines()
 			if len(test.want) > 0 && !slices.Equal(hidden, []string{hiddenLoss.opening}) {
 				t.Errorf("a stranger is told %q", hidden)
 			}
@@ -220,7 +221,7 @@ func TestConsentCoversOnlyNamedObjects(t *testing.T) {
 	first, second := fleettest.InboundPath(0, 0), fleettest.InboundPath(0, 1)
 	old, next, changes := store.MustChange(t, fleettest.RemoveOp(first), fleettest.RemoveOp(second))
 	opens := func(pods string, objects ...intent.Path) LossReport {
-		return LossReport{[]string{"on edge/c0: anybody could call the pods with " + pods + " in shop, which lose authorization and mutual TLS"}, objects}
+		return LossReport{Effects: []string{"on edge/c0: anybody could call the pods with " + pods + " in shop, which lose authorization and mutual TLS"}, Objects: objects}
 	}
 	both := opens("app=server0 or app=server1", first, second)
 	for consented, want := range map[intent.Path]LossReport{
@@ -231,7 +232,7 @@ func TestConsentCoversOnlyNamedObjects(t *testing.T) {
 		fleettest.ClusterPath(0): {},
 		fleettest.GroupPath(0):   {},
 	} {
-		if diff := cmp.Diff(want, must(Losses(t.Context(), old, next, changes, []intent.Path{consented}, nil))); diff != "" {
+		if diff := cmp.Diff(want, must(Losses(t.Context(), diff.New(old, next, changes), []intent.Path{consented}, nil))); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", consented, diff)
 		}
 	}
@@ -253,7 +254,7 @@ func TestLossesOfAChainAreShort(t *testing.T) {
 		"on 300 clusters with tier=shop: no intent would be left",
 		"on 300 clusters with tier=shop: anybody could call the pods with app=local-0, app=local-1, app=local-10 or 17 other labels in shop, which lose authorization and mutual TLS",
 	}
-	if diff := cmp.Diff(want, must(Losses(t.Context(), old, next, changes, nil, nil)).Effects); diff != "" {
+	if diff := cmp.Diff(want, must(Losses(t.Context(), diff.New(old, next, changes), nil, nil)).Effects); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
 	}
 }
@@ -276,7 +277,7 @@ func BenchmarkLosses(b *testing.B) {
 				b.Fatal(err)
 			}
 			for b.Loop() {
-				Losses(b.Context(), old, next, result.Changes, nil, nil)
+				Losses(b.Context(), diff.New(old, next, result.Changes), nil, nil)
 			}
 		})
 	}
@@ -303,7 +304,7 @@ func TestUnconfirmedWritesOpenNothing(t *testing.T) {
 				if err != nil {
 					return nil, err
 				}
-				losses = must(Losses(t.Context(), set, d.Next, d.Changes, nil, nil)).Effects
+				losses = must(Losses(t.Context(), diff.New(set, d.Next, d.Changes), nil, nil)).Effects
 				return d.Outcome, nil
 			})
 			if err != nil {
@@ -439,7 +440,7 @@ func TestDataPlaneChangeThatCutsCalls(t *testing.T) {
 			spec := *old.Get(path).Spec.(*intent.ClusterSpec)
 			spec.DataPlane = test.plane
 			m.MustApply(t, fleettest.PutOp(t, path, &spec, "index", fmt.Sprint(test.cluster)))
-			got, err := Losses(t.Context(), old, m.Set(), old.ChangesTo(m.Set(), []intent.Path{path}), nil, nil)
+			got, err := Losses(t.Context(), diff.New(old, m.Set(), old.ChangesTo(m.Set(), []intent.Path{path})), nil, nil)
 			if err != nil || !slices.Equal(got.Effects, test.want) {
 				t.Errorf("got %q and the error %v, want %q", got, err, test.want)
 			}

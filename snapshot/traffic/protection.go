@@ -17,6 +17,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/generate"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -32,10 +33,10 @@ type protection struct {
 }
 
 // addInbound adds the policies of an inbound, as sidecars enforce them. Other data planes enforce the same.
-func (p *protection) addInbound(inbound, cluster *intent.Object) {
+func (p *protection) addInbound(d *diff.Diff, inbound, cluster *intent.Object) {
 	u := plan.SidecarAccess(p.set, inbound, cluster)
 	if !inbound.Spec.(*intent.InboundSpec).HasSidecar() {
-		u = plan.Build(p.set, inbound, cluster)
+		u = d.Classifier(p.set, inbound).ClassOf(cluster).Output().Plan
 	}
 	p.inbounds = append(p.inbounds, inbound)
 	configs := generate.SidecarPolicies(u)

@@ -10,7 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/snapshot/diff"
 	"github.com/meshwright/meshwright/snapshot/internal/ambient"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -65,7 +65,7 @@ func (s *survey) rawObjects(cluster intent.Path, resources []*intent.Object) (ou
 		key := rawKey{unit.Path, record.Spec.(*intent.ClusterSpec).ClusterDomain}
 		configs, isKnown := s.raw[key]
 		if !isKnown {
-			configs, _ = generate.Configs(plan.Build(s.set, unit, record))
+			configs = diff.Generate(s.set, unit, record).Configs
 			s.raw[key] = configs
 		}
 		for i := range configs {

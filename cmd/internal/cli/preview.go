@@ -60,6 +60,9 @@ func PrintEffects(out io.Writer, p *response.Preview) error {
 		} else {
 			fmt.Fprintf(out, "cluster %s\n", c.Cluster)
 		}
+		if c.Delivery.To != "" {
+			fmt.Fprintf(out, "  ~ delivery: %s, was %s\n", c.Delivery.To, c.Delivery.From)
+		}
 		for _, manifest := range c.Added {
 			o := unstructured.Unstructured{Object: manifest}
 			fmt.Fprintf(out, "  + %s %s/%s\n", o.GetKind(), o.GetNamespace(), o.GetName())

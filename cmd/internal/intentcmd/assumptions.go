@@ -14,7 +14,7 @@ import (
 	"github.com/meshwright/meshwright/api/natural"
 	"github.com/meshwright/meshwright/cmd/internal/documents"
 	"github.com/meshwright/meshwright/intentapi/codec"
-	"github.com/meshwright/meshwright/snapshot/admission"
+	"github.com/meshwright/meshwright/snapshot/lint"
 )
 
 // A team's files may name clusters and groups that only the server has. Stand-ins take their place, so that the team's
@@ -229,7 +229,7 @@ func (a *assumptions) add(p intent.Path, labels map[string]any, spec any) {
 }
 
 // mayCause reports whether a warning may follow from the made-up content of a stand-in. It removes the stand-ins from the warning's clusters.
-func (a *assumptions) mayCause(w *admission.Warning) bool {
+func (a *assumptions) mayCause(w *lint.Warning) bool {
 	dependsOnClusters := len(w.Clusters) > 0 || a.lacksFleet && strings.HasPrefix(w.Message, "on ")
 	w.Clusters = slices.DeleteFunc(w.Clusters, func(p intent.Path) bool { return a.clusters[p] })
 	return dependsOnClusters && len(w.Clusters) == 0 || a.isMentionedIn(w.Message)

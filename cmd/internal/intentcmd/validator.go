@@ -18,7 +18,7 @@ import (
 	"github.com/meshwright/meshwright/cmd/internal/documents"
 	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/intentapi/client"
-	"github.com/meshwright/meshwright/snapshot/admission"
+	"github.com/meshwright/meshwright/snapshot/lint"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -238,7 +238,7 @@ func (v *validator) addWarnings(ctx context.Context, assumed *assumptions) error
 			v.checkAccounts(d, o.Spec.(*intent.GroupSpec))
 		}
 	}
-	warnings, unanalyzed, err := admission.FirstWriteWarnings(ctx, set, slices.Sorted(maps.Keys(byPath)))
+	warnings, unanalyzed, err := lint.FirstWriteWarnings(ctx, set, slices.Sorted(maps.Keys(byPath)))
 	if err != nil {
 		return err
 	}

@@ -8,7 +8,7 @@ import (
 
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/raftstore"
-	"github.com/meshwright/meshwright/snapshot/admission"
+	"github.com/meshwright/meshwright/snapshot/lint"
 )
 
 func (n *Node) openStore(context.Context) error {
@@ -17,7 +17,7 @@ func (n *Node) openStore(context.Context) error {
 	if err != nil {
 		return err
 	}
-	if suffix := admission.PublicSuffix(settings.HostSuffix); suffix != "" {
+	if suffix := lint.PublicSuffix(settings.HostSuffix); suffix != "" {
 		n.log.Warn("--host-suffix is under a public suffix: a pod whose proxy does not know a global name asks public DNS, and sends its calls in plain text to the domain's owner; use a suffix under internal", "suffix", suffix)
 	}
 	rc := raftstore.DefaultConfig()

@@ -1,0 +1,160 @@
+package pipeline
+
+import (
+	"runtime"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/meshwright/meshwright/api/document"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/waves"
+	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/rules"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+var (
+	admin   = Caller{Identity: access.Unrestricted}
+	service = fleettest.InboundPath(0, 0)
+)
+
+// hub is a pipeline with a service on cluster c0, and its client on c1.
+type hub struct {
+	*fleettest.MemoryStore
+	*Pipeline
+	t *testing.T
+}
+
+func newHub(t *testing.T) hub {
+	store := fleettest.Fleet(t, 3)
+	return hub{store, &Pipeline{Store: store, Now: func() time.Time { return fleettest.Epoch }}, t}
+}
+
+func (h hub) mustSubmit(options Options, ops ...intent.Op) *Result {
+	h.t.Helper()
+	options.SkipLint = true
+	result, err := h.Submit(h.t.Context(), admin, Fixed(Transaction(ops...)), options)
+	if err != nil {
+		h.t.Fatal(err)
+	}
+	return result
+}
+
+func (h hub) allow(method string) intent.Op {
+	return fleettest.PutOp(h.t, service+"/clients/c/access-points/ap", fleettest.AccessPointSpec(method))
+}
+
+func TestConcurrentUpdatesLoseNothing(t *testing.T) {
+	const writers = 32
+	h := newHub(t)
+	appendMark := func(set *state.Set) (rules.Command, error) {
+		o := *set.Get(service)
+		o.Metadata.Description += "x"
+		runtime.Gosched() // let other writers read the same version
+		return Transaction(intent.Op{Method: intent.Put, Path: service, Object: &o}), nil
+	}
+	var running sync.WaitGroup
+	for range writers {
+		running.Go(func() {
+			if _, err := h.Submit(t.Context(), admin, appendMark, Options{}); err != nil {
+				t.Error(err)
+			}
+		})
+	}
+	running.Wait()
+	if got := len(h.Set().Get(service).Metadata.Description); got != writers {
+		t.Errorf("%d of %d updates were stored", got, writers)
+	}
+}
+
+// TestIndependentWritesDontConflict commits one write while another is being decided. A check that reads
+// too much would make such writes take turns.
+func TestIndependentWritesDontConflict(t *testing.T) {
+	cluster := func(i int) []intent.Op {
+		return []intent.Op{fleettest.PutOp(t, fleettest.ClusterPath(i), fleettest.ClusterSpec(i))}
+	}
+	for name, writes := range map[string][2][]intent.Op{
+		"two services of one group":  {fleettest.ServiceOps(t, 0, 1), fleettest.ServiceOps(t, 0, 2)},
+		"two new clusters":           {cluster(7), cluster(8)},
+		"a service and a cluster":    {fleettest.ServiceOps(t, 0, 1), cluster(7)},
+		"a revocation and a service": {{fleettest.RemoveOp(service + "/clients/c/access-points/ap")}, fleettest.ServiceOps(t, 0, 2)},
+	} {
+		h, attempts := newHub(t), 0
+		_, err := h.Submit(t.Context(), admin, func(*state.Set) (rules.Command, error) {
+			if attempts++; attempts == 1 {
+				h.mustSubmit(Options{}, writes[1]...)
+			}
+			return Transaction(writes[0]...), nil
+		}, Options{})
+		if err != nil || attempts != 1 {
+			t.Errorf("%s: %d attempts, and the error %v", name, attempts, err)
+		}
+	}
+}
+
+func TestWriteDuringRollout(t *testing.T) {
+	inWaves := Options{Strategy: &waves.Strategy{Waves: []waves.Wave{{Percent: 100}}}}
+	second := fleettest.PutOp(t, service+"/clients/d", fleettest.ClientSpec())
+	for name, test := range map[string]struct {
+		ops  func(hub) []intent.Op
+		want string // the phases of all rollouts, and the objects that were stored at once
+	}{
+		"the same change": {func(h hub) []intent.Op { return []intent.Op{h.allow("PUT")} }, "Progressing"},
+		"a revert":        {func(h hub) []intent.Op { return []intent.Op{h.allow("GET")} }, "Superseded"},
+		"a correction":    {func(h hub) []intent.Op { return []intent.Op{h.allow("POST")} }, "Superseded Progressing"},
+		"a revocation":    {func(h hub) []intent.Op { return []intent.Op{h.allow("PUT"), fleettest.RemoveOp(second.Path)} }, "Progressing d"},
+		"another service": {func(h hub) []intent.Op { return append(fleettest.ServiceOps(t, 0, 1), h.allow("PUT")) }, "Progressing Progressing"},
+		"a new cluster": {func(h hub) []intent.Op {
+			return append(fleettest.ServiceOps(t, 0, 1), h.allow("PUT"), fleettest.PutOp(t, fleettest.ClusterPath(7), fleettest.ClusterSpec(7)))
+		}, "Progressing Progressing c7"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			h := newHub(t)
+			h.mustSubmit(Options{}, second)
+			h.mustSubmit(inWaves, h.allow("PUT"))
+			result := h.mustSubmit(inWaves, test.ops(h)...)
+
+			var got []string
+			for _, o := range h.Set().Rollouts() {
+				got = append(got, string(o.Spec.(*intent.RolloutSpec).Progress.Phase))
+			}
+			for _, c := range result.Changes {
+				if c.Path.Kind() != intent.KindRollout {
+					got = append(got, c.Path.Name())
+				}
+			}
+			if strings.Join(got, " ") != test.want {
+				t.Errorf("got %q, want %q", got, test.want)
+			}
+		})
+	}
+}
+
+func TestHeldClusterWarning(t *testing.T) {
+	for cluster, want := range [][]string{
+		{"the write does not reach edge/c0, where an agent holds back updates: see `meshwright cluster accept --help`"},
+		nil, // the client's objects don't change
+	} {
+		h := newHub(t)
+		report := intent.Acknowledgment{Cluster: fleettest.ClusterPath(cluster), Type: intent.AgentType, Agent: &intent.AgentReport{HeldBack: "lost writes"}}
+		if err := h.Run(rules.Command{Kind: rules.Acknowledge, Acknowledgments: []intent.Acknowledgment{report}}); err != nil {
+			t.Fatal(err)
+		}
+		if got := h.mustSubmit(Options{}, h.allow("PUT")).Warnings; !slices.Equal(got, want) {
+			t.Errorf("while cluster %d is held: got %q, want %q", cluster, got, want)
+		}
+	}
+}
+
+func TestRetiredServiceWarning(t *testing.T) {
+	group := fleettest.GroupSpec("shop", 0, 1)
+	group.Placements = group.Placements[1:]
+	got := newHub(t).mustSubmit(Options{}, fleettest.RemoveOp(service), fleettest.PutOp(t, fleettest.GroupPath(0), group)).Warnings
+	if want := []string{document.Name(service) + " is retired: if any of its pods still run, no policy protects them"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

@@ -1,0 +1,123 @@
+// Package admission rejects a write whose generated objects Istio or Envoy would reject, or whose calls can't work.
+// Package lint finds the problems that only deserve a warning.
+package admission
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/check"
+	"github.com/meshwright/meshwright/snapshot/diff"
+	"github.com/meshwright/meshwright/snapshot/plan"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// Validate checks the objects that a write would generate, with Istio's own validation. The error is an
+// [intent.Error] of kind Invalid, which names only the intents that canRead allows; nil allows all.
+//
+// If ctx ends, the validation stops before the next service or cluster, and returns the error of ctx.
+func Validate(ctx context.Context, d *diff.Diff, canRead func(intent.Path) bool) error {
+	units := d.Units()
+	if len(units) == 0 {
+		return nil
+	}
+	paths := slices.DeleteFunc(state.ChangedPaths(d.Changes), func(p intent.Path) bool { return p.Kind() == intent.KindRetention })
+	if err := validateAmbientCalls(d.Old, d.New, paths, units, canRead); err != nil {
+		return err
+	}
+
+	written := map[intent.Path]bool{}
+	for _, p := range paths {
+		written[plan.UnitOf(p)] = true
+	}
+	isWritten := func(unit intent.Path) bool { // by the write itself; other units are only affected
+		for unit != "" && !written[unit] {
+			unit = unit.Parent()
+		}
+		return unit != ""
+	}
+	for _, isIstioResource := range []bool{true, false} { // Istio resources come first, because Sidecars are generated from them
+		for _, path := range units {
+			if unit := d.New.Get(path); unit != nil && (path.Kind() == intent.KindIstioResource) == isIstioResource {
+				if err := validateUnit(ctx, d, unit, isWritten(path)); err != nil {
+					return err
+				}
+			}
+		}
+	}
+	return ctx.Err()
+}
+
+// validateUnit validates the objects of one unit on the clusters where they may change.
+//
+// If the write changes the unit itself (isWritten), a field that the Istio release of a cluster does not know is
+// an error. Otherwise it is only a warning, because the cause is a cluster's record or a related intent. The same
+// holds for oversized objects and unsupported ambient pods, which also pass if the cluster had them before: they
+// must not block a revocation.
+func validateUnit(ctx context.Context, d *diff.Diff, unit *intent.Object, isWritten bool) error {
+	if err := ctx.Err(); err != nil || unit.Kind() == intent.KindGeneratorResult { // a generator's objects must not prevent a write
+		return err
+	}
+	if unit.Kind() == intent.KindIstioResource {
+		if err := validateIstioResource(d.New, unit); err != nil {
+			return err
+		}
+	}
+	for class, members := range d.Classifier(d.New, unit).Partition(d.Clusters(d.New, unit)) {
+		cluster := d.New.Get(members[0])
+		if err := cmp.Or(ctx.Err(), validateDataPlane(d, unit, cluster, isWritten)); err != nil {
+			return err
+		}
+		configs := class.Output().Configs
+		for i := range configs {
+			if err := validateConfig(d, &configs[i], unit, cluster, isWritten); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func validateDataPlane(d *diff.Diff, unit, cluster *intent.Object, isWritten bool) error {
+	err := plan.ValidateAmbient(d.New, unit, cluster)
+	contradictsItself := cluster.Spec.(*intent.ClusterSpec).DataPlane.HasZtunnel()
+	if err == nil || !isWritten && !contradictsItself {
+		return nil
+	}
+	if was, record, ok := oldVersions(d, unit, cluster); ok && plan.ValidateAmbient(d.Old, was, record) != nil {
+		return nil
+	}
+	return err
+}
+
+func validateConfig(d *diff.Diff, config *resource.Config, unit, cluster *intent.Object, isWritten bool) error {
+	if isWritten {
+		if err := check.ValidateRelease(config.Type, config.Spec, cluster); err != nil {
+			return check.NewRefusal(config, unit, cluster.Path, err)
+		}
+	}
+	if unit.Kind() == intent.KindIstioResource {
+		return nil
+	}
+	if isOversized(*config) && (!isWritten || wasOversized(d, unit, cluster)) {
+		return nil // the cluster's status reports it
+	}
+	return check.ValidateForCluster(config, unit, cluster.Path)
+}
+
+func isOversized(config resource.Config) bool { return check.ValidateSize(&config) != nil }
+
+// wasOversized reports whether a cluster already received an oversized object for a unit.
+func wasOversized(d *diff.Diff, unit, cluster *intent.Object) bool {
+	was, record, ok := oldVersions(d, unit, cluster)
+	return ok && slices.ContainsFunc(d.Classifier(d.Old, was).ClassOf(record).Output().Configs, isOversized)
+}
+
+// oldVersions returns a unit and a cluster as they were before the write, and whether the cluster received the unit.
+func oldVersions(d *diff.Diff, unit, cluster *intent.Object) (was, record *intent.Object, ok bool) {
+	was, record = d.Old.Get(unit.Path), d.Old.Get(cluster.Path)
+	return was, record, was != nil && plan.Concerns(d.Old, was, record)
+}

@@ -1,0 +1,136 @@
+package diff
+
+import (
+	"iter"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/snapshot/plan"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// maxKeptBytes limits the encoded size of the outputs that a Diff keeps. Further outputs are generated again
+// for each reader.
+const maxKeptBytes = 16 << 20
+
+// classes contains the classes of a Diff and of its stages.
+type classes struct {
+	byUnit    map[unitKey]*Classifier
+	count     int
+	keptBytes int
+}
+
+type unitKey struct {
+	set  *state.Set
+	unit *intent.Object
+}
+
+// A Classifier divides the clusters of one unit in one Set into classes.
+type Classifier struct {
+	unitKey
+	all   *classes
+	keyOf plan.VariantFunc
+	byKey map[plan.Variant]*Class
+
+	lastKey plan.Variant // most clusters are like the one before
+	last    *Class
+}
+
+// Classifier returns the classifier for any unit of a Set.
+func (d *Diff) Classifier(set *state.Set, unit *intent.Object) *Classifier {
+	key := unitKey{set, unit}
+	c := d.classes.byUnit[key]
+	if c == nil {
+		if d.classes.byUnit == nil {
+			d.classes.byUnit = map[unitKey]*Classifier{}
+		}
+		c = &Classifier{unitKey: key, all: d.classes, keyOf: plan.VariantsOf(set, unit), byKey: map[plan.Variant]*Class{}}
+		d.classes.byUnit[key] = c
+	}
+	return c
+}
+
+// ClassOf returns the class of a cluster that receives the unit. cluster is its record in the classifier's Set.
+func (c *Classifier) ClassOf(cluster *intent.Object) *Class {
+	key := c.keyOf(cluster)
+	if c.last != nil && key == c.lastKey {
+		return c.last
+	}
+	class := c.byKey[key]
+	if class == nil {
+		c.all.count++
+		class = &Class{ID: c.all.count, classifier: c, sample: cluster}
+		c.byKey[key] = class
+	}
+	c.lastKey, c.last = key, class
+	return class
+}
+
+// Partition yields each class among some clusters with its members. The clusters and the members are in path order.
+func (c *Classifier) Partition(clusters []intent.Path) iter.Seq2[*Class, []intent.Path] {
+	return func(yield func(*Class, []intent.Path) bool) {
+		for _, members := range c.keyOf.Partition(c.set, clusters) {
+			if !yield(c.ClassOf(c.set.Get(members[0])), members) {
+				return
+			}
+		}
+	}
+}
+
+// A Class stands for the clusters that receive the same objects for one unit.
+type Class struct {
+	ID int // unique within a Diff, and never 0
+
+	classifier *Classifier
+	sample     *intent.Object // one of the clusters
+	output     *Output
+	resources  []*resource.Resource
+}
+
+// Output is what a unit generates for a cluster. Its readers must not modify it.
+type Output struct {
+	Plan     *plan.Unit
+	Configs  []resource.Config
+	Problems []plan.Problem
+}
+
+// Generate returns the output of a unit for one of its clusters, without sharing any work.
+func Generate(set *state.Set, unit, cluster *intent.Object) *Output {
+	out := &Output{Plan: plan.Build(set, unit, cluster)}
+	out.Configs, out.Problems = generate.Configs(out.Plan)
+	return out
+}
+
+// Output returns the output of the unit for the clusters of the class.
+func (c *Class) Output() *Output {
+	if c.output != nil {
+		return c.output
+	}
+	out, all := Generate(c.classifier.set, c.classifier.unit, c.sample), c.classifier.all
+	if all.keptBytes < maxKeptBytes {
+		c.output = out
+		for i := range out.Configs {
+			all.keptBytes += proto.Size(out.Configs[i].Spec)
+		}
+	}
+	return out
+}
+
+// encoded returns the objects that the clusters receive. For a nil class there are none.
+func (c *Class) encoded() []*resource.Resource {
+	if c == nil {
+		return nil
+	}
+	if c.resources == nil {
+		configs := c.Output().Configs
+		for i := range configs {
+			if o, err := resource.NewResource(&configs[i]); err == nil { // snapshots omit the object too, and report the error
+				c.resources = append(c.resources, o)
+			}
+		}
+	}
+	return c.resources
+}

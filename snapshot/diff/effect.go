@@ -1,0 +1,175 @@
+package diff
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"iter"
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// An Effect is the change that some clusters have in common.
+type Effect struct {
+	Clusters []intent.Path // in path order
+	Objects  []resource.Change
+
+	// Delivery is set if the clusters receive their objects through another channel from now on.
+	Delivery response.DeliveryChange
+}
+
+// Effects returns the effects on all clusters that receive anything different, in no particular order.
+// It fails only if ctx ends.
+func (d *Diff) Effects(ctx context.Context) ([]Effect, error) {
+	root, byCluster := &unitChanges{}, map[intent.Path]*unitChanges{}
+	for _, unit := range d.scope().units {
+		for cluster, pair := range d.changedClasses(ctx, unit) {
+			byCluster[cluster] = cmp.Or(byCluster[cluster], root).with(pair)
+		}
+	}
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
+	deliveries := d.changedDeliveries()
+	for cluster := range deliveries {
+		byCluster[cluster] = cmp.Or(byCluster[cluster], root)
+	}
+
+	type effectKey struct {
+		changes  *unitChanges
+		delivery response.DeliveryChange
+	}
+	members := map[effectKey][]intent.Path{}
+	for cluster, changes := range byCluster {
+		key := effectKey{changes, deliveries[cluster]}
+		members[key] = append(members[key], cluster)
+	}
+	var effects []Effect
+	for key, clusters := range members {
+		slices.Sort(clusters)
+		if objects := key.changes.objects(); len(objects) > 0 || key.delivery.To != "" {
+			effects = append(effects, Effect{clusters, objects, key.delivery})
+		}
+	}
+	return effects, nil
+}
+
+// ChangedClusters returns the clusters of all [Diff.Effects], in path order.
+func (d *Diff) ChangedClusters(ctx context.Context) (clusters []intent.Path, err error) {
+	effects, err := d.Effects(ctx)
+	for _, e := range effects {
+		clusters = append(clusters, e.Clusters...)
+	}
+	slices.Sort(clusters)
+	return clusters, err
+}
+
+func (d *Diff) changedDeliveries() map[intent.Path]response.DeliveryChange {
+	out := map[intent.Path]response.DeliveryChange{}
+	for cluster := range d.WrittenClusters() {
+		was, is := d.Old.Get(cluster), d.New.Get(cluster)
+		if was == nil || is == nil || !d.Includes(cluster) {
+			continue
+		}
+		if from, to := was.Spec.(*intent.ClusterSpec).Delivery, is.Spec.(*intent.ClusterSpec).Delivery; from != to {
+			out[cluster] = response.DeliveryChange{From: from, To: to}
+		}
+	}
+	return out
+}
+
+// A classPair contains the classes of a cluster for one unit. A class is nil if the cluster doesn't receive the unit.
+type classPair struct{ old, next *Class }
+
+// changedClasses yields the clusters on which the objects of a unit differ. Pairs with the same
+// difference are yielded as the same pair. It stops early if ctx ends.
+func (d *Diff) changedClasses(ctx context.Context, unit intent.Path) iter.Seq2[intent.Path, classPair] {
+	return func(yield func(intent.Path, classPair) bool) {
+		before, oldClassOf := d.classesInOrder(d.Old, unit)
+		after, newClassOf := d.classesInOrder(d.New, unit)
+		canonical, byDifference := map[classPair]classPair{}, map[string]classPair{"": {}}
+		for _, cluster := range state.UniteClusters(before, after) {
+			if !d.Includes(cluster) {
+				continue
+			}
+			pair := classPair{oldClassOf(cluster), newClassOf(cluster)}
+			if _, isKnown := canonical[pair]; !isKnown {
+				if ctx.Err() != nil {
+					return
+				}
+				difference := pair.difference()
+				if _, isKnown := byDifference[difference]; !isKnown {
+					byDifference[difference] = pair
+				}
+				canonical[pair] = byDifference[difference]
+			}
+			if pair = canonical[pair]; pair != (classPair{}) && !yield(cluster, pair) {
+				return
+			}
+		}
+	}
+}
+
+// difference identifies the objects that differ, with their origins. It is "" if there are none.
+func (p classPair) difference() string {
+	var key []byte
+	for _, c := range resource.Compare(p.old.encoded(), p.next.encoded()) {
+		for _, o := range []*resource.Resource{c.Old, c.New} {
+			if key = append(key, '|'); o != nil {
+				key = fmt.Append(append(key, o.Hash[:]...), o.Origins)
+			}
+		}
+	}
+	return string(key)
+}
+
+// classesInOrder returns the [Diff.Clusters] of a unit, and a function that returns the class of a cluster, or nil if
+// the cluster is not among them. The function must be called in path order.
+func (d *Diff) classesInOrder(set *state.Set, path intent.Path) ([]intent.Path, func(intent.Path) *Class) {
+	unit := set.Get(path)
+	clusters := d.Clusters(set, unit)
+	if len(clusters) == 0 {
+		return nil, func(intent.Path) *Class { return nil }
+	}
+	classifier, records := d.Classifier(set, unit), set.RecordsOf(clusters)
+	return clusters, func(cluster intent.Path) *Class {
+		for len(records) > 0 && records[0].Path < cluster {
+			records = records[1:]
+		}
+		if len(records) == 0 || records[0].Path != cluster {
+			return nil
+		}
+		return classifier.ClassOf(records[0])
+	}
+}
+
+// unitChanges is a node of a trie. The path from the root lists the units that change on a cluster, so clusters
+// with the same changes end at the same node.
+type unitChanges struct {
+	pair     classPair
+	parent   *unitChanges
+	children map[classPair]*unitChanges
+}
+
+func (u *unitChanges) with(pair classPair) *unitChanges {
+	if u.children == nil {
+		u.children = map[classPair]*unitChanges{}
+	}
+	if u.children[pair] == nil {
+		u.children[pair] = &unitChanges{pair: pair, parent: u}
+	}
+	return u.children[pair]
+}
+
+// objects compares the objects of all units together, because an object can move from one unit to another.
+func (u *unitChanges) objects() []resource.Change {
+	var old, next []*resource.Resource
+	for ; u != nil; u = u.parent {
+		old, next = append(old, u.pair.old.encoded()...), append(next, u.pair.next.encoded()...)
+	}
+	return resource.Compare(old, next)
+}

@@ -1,0 +1,59 @@
+package diff
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/fleettest"
+)
+
+func TestEffects(t *testing.T) {
+	service, shop := fleettest.InboundPath(0, 0), fleettest.ClusterSpec(1)
+	shop.Delivery = intent.DeliverBundle
+	withApp := fleettest.GroupSpec("shop", 0, 1)
+	withApp.Placements = append(withApp.Placements, intent.Placement{App: "unrelated", Clusters: fleettest.ClusterRefs(1)})
+
+	for name, test := range map[string]struct {
+		op   intent.Op
+		want []string
+	}{
+		"an unrelated app": {fleettest.PutOp(t, fleettest.GroupPath(0), withApp), nil},
+		"an access point":  {fleettest.PutOp(t, service+"/clients/c/access-points/ap", fleettest.AccessPointSpec("PUT")), []string{"edge/c0: AuthorizationPolicy"}},
+		"a second client":  {fleettest.PutOp(t, service+"/clients/d", fleettest.ClientSpec()), []string{"edge/c0: AuthorizationPolicy"}},
+		"another channel":  {fleettest.PutOp(t, fleettest.ClusterPath(1), shop), []string{"edge/c1: both to bundle"}},
+	} {
+		store := fleettest.Fleet(t, 3)
+		effects, err := New(store.MustChange(t, test.op)).Effects(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		var got []string
+		for _, e := range effects {
+			line := store.Set().DescribeClusters(e.Clusters) + ":"
+			for _, c := range e.Objects {
+				line += " " + RefOf(c).Kind
+			}
+			if e.Delivery.To != "" {
+				line += fmt.Sprintf(" %s to %s", e.Delivery.From, e.Delivery.To)
+			}
+			got = append(got, line)
+		}
+		if !slices.Equal(got, test.want) {
+			t.Errorf("%s: got %q, want %q", name, got, test.want)
+		}
+	}
+}
+
+func TestEqualClustersShareOneOutput(t *testing.T) {
+	set := fleettest.Shops(t, fleettest.Chain{Shops: 5}).Set()
+	d, unit := New(set, set, nil), set.Get(fleettest.ChainInbound("local-0"))
+	outputs := map[*Output]bool{}
+	for _, cluster := range set.RecordsOf(set.ServerClusters(unit)) {
+		outputs[d.Classifier(set, unit).ClassOf(cluster).Output()] = true
+	}
+	if len(outputs) != 1 {
+		t.Errorf("five equal shops have %d outputs, want 1", len(outputs))
+	}
+}

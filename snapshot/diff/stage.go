@@ -1,0 +1,118 @@
+package diff
+
+import (
+	"slices"
+	"sync"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/waves"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// Includes reports whether the Diff applies to a cluster. It does for all clusters, unless it is from [Diff.Stages].
+func (d *Diff) Includes(cluster intent.Path) bool {
+	return d.stages == nil || d.stages.of(cluster) == [2]*state.Set{d.Old, d.New}
+}
+
+// stages finds the Sets that clusters get before and after a change of the store. It looks only at
+// the clusters that it is asked for, so that a small write stays cheap during a large rollout.
+type stages struct {
+	old, next *state.Set
+	byCluster sync.Map
+}
+
+func (s *stages) of(cluster intent.Path) [2]*state.Set {
+	sets, ok := s.byCluster.Load(cluster)
+	if !ok {
+		sets = [2]*state.Set{s.old.ForCluster(cluster), s.next.ForCluster(cluster)}
+		s.byCluster.Store(cluster, sets)
+	}
+	return sets.([2]*state.Set)
+}
+
+// Stages returns what the clusters really receive, given the rollouts of both Sets: one Diff for the clusters that
+// no rollout has reached, and one for each combination of rollouts. Exactly one of them includes each cluster.
+func (d *Diff) Stages() []*Diff {
+	steps := reachedSteps(d.Old, d.New)
+	if len(steps) == 0 {
+		return []*Diff{d}
+	}
+	unreached := *d
+	unreached.stages = &stages{old: d.Old, next: d.New}
+	out := []*Diff{&unreached}
+	for _, name := range representatives(steps) {
+		cluster := intent.ParseClusterName(name)
+		if !slices.ContainsFunc(out, func(stage *Diff) bool { return stage.Includes(cluster) }) {
+			stage := d.ForCluster(cluster)
+			stage.stages, stage.classes = unreached.stages, d.classes
+			out = append(out, stage)
+		}
+	}
+	return out
+}
+
+// reachedSteps returns, for each rollout, the steps that get its change in one of two Sets.
+func reachedSteps(old, next *state.Set) map[intent.Path][]waves.Step {
+	out := map[intent.Path][]waves.Step{}
+	for _, o := range slices.Concat(old.ActiveRollouts(), next.ActiveRollouts()) {
+		if progress := o.Spec.(*intent.RolloutSpec).Progress; progress.Reached > len(out[o.Path]) {
+			out[o.Path] = progress.Steps[:progress.Reached]
+		}
+	}
+	return out
+}
+
+// representatives returns one cluster for each combination of steps that a cluster is in.
+func representatives(byRollout map[intent.Path][]waves.Step) (out []string) {
+	var classes [][]string // sorted lists without a common cluster
+	for _, steps := range byRollout {
+		for _, step := range steps {
+			rest := step.Clusters
+			for i := range len(classes) {
+				if len(byRollout) == 1 {
+					break // the steps of one rollout have no common cluster
+				}
+				var both []string
+				if classes[i], both, rest = splitSorted(classes[i], rest); len(both) > 0 {
+					classes = append(classes, both)
+				}
+			}
+			classes = append(classes, rest)
+		}
+	}
+	for _, class := range classes {
+		if len(class) > 0 {
+			out = append(out, class[0])
+		}
+	}
+	slices.Sort(out)
+	return out
+}
+
+// splitSorted returns the names that are only in a, in both lists, and only in b.
+func splitSorted(a, b []string) (onlyA, both, onlyB []string) {
+	for len(a) > 0 && len(b) > 0 {
+		switch {
+		case a[0] == b[0]:
+			both, a, b = append(both, a[0]), a[1:], b[1:]
+		case a[0] < b[0]:
+			onlyA, a = append(onlyA, a[0]), a[1:]
+		default:
+			onlyB, b = append(onlyB, b[0]), b[1:]
+		}
+	}
+	return append(onlyA, a...), both, append(onlyB, b...)
+}
+
+// ForCluster returns the Diff between the results of [state.Set.ForCluster]. A rollout that has reached the cluster
+// in both Sets changes nothing, unless a write has amended it.
+func (d *Diff) ForCluster(cluster intent.Path) *Diff {
+	was, is := d.Old.ForCluster(cluster), d.New.ForCluster(cluster)
+	staged := was.ChangesTo(is, was.RolloutPathsApart(is))
+	for i, c := range staged {
+		if c.Path.Kind() == intent.KindGroup {
+			staged[i].Old = nil // even with the same spec, its hosts may have other addresses
+		}
+	}
+	return New(was, is, append(staged, d.Changes...))
+}

@@ -1,0 +1,137 @@
+package lint
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/plan"
+)
+
+// TestAccessPointWarnings checks the warnings about the access points of one client, which
+// are given as name: spec.
+func TestAccessPointWarnings(t *testing.T) {
+	const (
+		group = "/v2/projects/p/composite-apps/a/v1/deployment-intent-groups/g"
+		tg    = group + "/traffic-group-intents/tg"
+		in    = tg + "/inbound-intents/in"
+		jwt   = `,"jwt":[{"issuer":"i","jwksUri":"https://i.example/keys"}]`
+		http  = `"protocol":"HTTP"` + jwt
+		tcp   = `"protocol":"TCP"`
+		mixed = `"protocol":"HTTP","targetPort":8080,"ports":[{"port":9000,"protocol":"TCP","targetPort":19000}]` + jwt
+		users = `,"users":[{"issuer":"i","subjects":["s"]}]`
+	)
+	ap := func(action, url, access, more string) string {
+		return fmt.Sprintf(`{"action":%q,"url":[%s],"access":[%s]%s}`, action, url, access, more)
+	}
+	for _, test := range []struct {
+		name, inbound string
+		points        map[string]string
+		want          []string
+	}{
+		{"nothing unwise", http, map[string]string{
+			"read": ap("ALLOW", `"/a/*"`, `"GET"`, ""), "more": ap("ALLOW", `"/b"`, `"GET"`, users), "never": ap("DENY", `"/a/x"`, `"*"`, ""),
+		}, nil},
+		{"HTTP fields on a TCP service", tcp, map[string]string{
+			"a": ap("ALLOW", `"/a"`, `"*"`, ""), "b": ap("ALLOW", `"/a"`, `"*"`, `,"ports":[80]`),
+			"c": ap("ALLOW", "", "", `,"when":[{"key":"request.headers[x]","values":["y"]}]`), "d": ap("DENY", `"/a"`, "", `,"ports":[80]`),
+		}, []string{
+			"a: methods and paths don't exist in a TCP or TLS service, so this access point allows nothing: set the service's protocol to HTTP if it speaks that, or give ports, or only * for url and access",
+			"b: every call that it allows is denied by access point d",
+			"b: methods and paths have no effect on TCP and TLS ports: every call is allowed on ports 80",
+			"c: conditions on HTTP requests can't be checked in a TCP or TLS service, so this access point allows nothing: take them out of when",
+			"d: methods and paths have no effect on TCP and TLS ports: every call is denied there",
+		}},
+		{"users on a TCP port", mixed, map[string]string{
+			"a": ap("ALLOW", "", "", users), "b": ap("ALLOW", `"/b"`, "", `,"ports":[9000]`+users), "c": ap("DENY", "", "", `,"ports":[80]`+users),
+		}, []string{
+			"a: users and conditions on requests can't be checked on TCP and TLS ports: this access point allows nothing on ports 19000",
+			"b: users and conditions on requests can't be checked on TCP and TLS ports: this access point allows nothing on ports 19000",
+		}},
+		{"open", http + `,"authorization":"open"`, map[string]string{"a": ap("ALLOW", "", "", users), "b": ap("DENY", "", "", "")}, []string{
+			"a: authorization of the service is open, so this access point has no effect: everybody may call",
+			"b: authorization of the service is open, so this access point has no effect: everybody may call",
+		}},
+		{"clients", http + `,"authorization":"clients"`, map[string]string{"b": ap("DENY", "", "", users)}, []string{
+			"b: its users can make the same calls without a token: give the client ALLOW access points with users",
+		}},
+		{"denied after all", mixed, map[string]string{
+			"a": ap("ALLOW", `"/a/b", "/a/c/*"`, `"GET"`, ""), "b": ap("ALLOW", `"/a/b", "/b"`, `"GET"`, ""), "c": ap("ALLOW", "", "", `,"ports":[9000]`),
+			"d": ap("DENY", `"/a/*"`, `"GET","POST"`, ""), "e": ap("DENY", "", "", `,"ports":[19000]`),
+		}, []string{"a: every call that it allows is denied by access point d", "c: every call that it allows is denied by access point e"}},
+		{"conditions for nothing", http, map[string]string{
+			"a": ap("ALLOW", `"/a/b.png"`, `"GET"`, users), "b": ap("ALLOW", `"*.png"`, "", ""), "c": ap("ALLOW", `"/c"`, "", `,"when":[{"key":"request.auth.claims[g]","notValues":["guest"]},{"key":"source.ip","notValues":["10.0.0.1"]}]`),
+		}, []string{
+			"a: access point b allows the same calls without users and conditions, so those of this access point have no effect",
+			`c: the condition on request.auth.claims[g] has only notValues, so calls without it satisfy the condition: add "*" to values to require it`,
+		}},
+		{"users who escape", http, map[string]string{
+			"a": ap("ALLOW", `"/a/*"`, "", ""), "b": ap("ALLOW", `"/b"`, "", users), "c": ap("DENY", `"/a/x", "/b"`, "", users), "d": ap("DENY", `"/d"`, "", users),
+		}, []string{"c: its users can make the calls that access point a allows if they send no token: give that access point users, too"}},
+		{"other spellings of a denied path", http, map[string]string{
+			"a": ap("DENY", `"*.php"`, "", ""), "b": ap("DENY", `"/{*}/admin"`, "", ""), "c": ap("DENY", `"/{*}/admin/{**}", "/admin/*"`, "", ""),
+			"d": ap("DENY", "", "", `,"when":[{"key":"request.headers[x-user]","values":["bob"]},{"key":"source.ip","values":["10.0.0.1"]}]`),
+			"e": ap("DENY", "", "", `,"when":[{"key":"request.headers[x-debug]","values":["*"]},{"key":"request.headers[x-user]","notValues":["eve"]}]`),
+		}, []string{
+			"a: calls that add something to the end of *.php, such as ;x=1, are not denied: deny a path that ends in * or {**}, or allow only the wanted paths",
+			"b: calls that add something to the end of /{*}/admin, such as ;x=1, are not denied: deny a path that ends in * or {**}, or allow only the wanted paths",
+			"d: calls that leave out request.headers[x-user], or write another value, are not denied: to deny all but some values, list those in notValues instead of values",
+		}},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			set := state.NewSet()
+			set = fleettest.PutJSON(t, set, 0, group, []byte(`{"spec":{"namespace":"shop"}}`))
+			set = fleettest.PutJSON(t, set, 1, tg, []byte(`{"spec":{}}`))
+			set = fleettest.PutJSON(t, set, 2, in, []byte(`{"spec":{"app":"s","appLabel":"app=s","serviceName":"s","port":80,`+test.inbound+`}}`))
+			set = fleettest.PutJSON(t, set, 3, in+"/clients/c", []byte(`{"spec":{"app":"c","appLabel":"app=c","namespaces":[],"cidrs":[]}}`))
+			for name, spec := range test.points {
+				set = fleettest.PutJSON(t, set, 4, in+"/clients/c/access-points/"+name, []byte(`{"spec":`+spec+`}`))
+			}
+			var got []string
+			for _, p := range accessPointWarnings(set, set.Get(in)) {
+				got = append(got, p.Intent.Name()+": "+p.Message)
+			}
+			if diff := cmp.Diff(test.want, got); diff != "" {
+				t.Errorf("warnings (-want +got):\n%s", diff)
+			}
+		})
+	}
+}
+
+// TestDeniedPaths checks that a DENY access point also denies the other spellings of a
+// path, as far as Istio's patterns can.
+func TestDeniedPaths(t *testing.T) {
+	for _, test := range []struct {
+		path            string
+		denied, allowed []string
+	}{
+		{"/admin", []string{"/admin", "/admin/", "/admin/users", "/admin;x=1", "/admin;x=1/users"}, []string{"/", "/administrator", "/public/admin"}},
+		{"/admin/", []string{"/admin", "/admin/", "/admin/users", "/admin;x=1"}, []string{"/administrator"}},
+		{"/admin/*", []string{"/admin/", "/admin/users", "/admin;x=1/users"}, []string{"/admin", "/administrator"}},
+		{"/admin*", []string{"/admin", "/admin;x=1", "/administrator"}, []string{"/"}},
+		{"*/admin", []string{"/admin", "/public/admin", "/public/admin/"}, []string{"/public"}},
+		{"/", []string{"/", "/admin"}, nil},
+		{"/*", []string{"/", "/admin"}, nil},
+		{"*/", []string{"/", "/admin/"}, []string{"/admin"}},
+	} {
+		_, patterns := plan.HTTPLimits(&intent.AccessPointSpec{Action: intent.Deny, URL: []string{test.path}})
+		isDenied := func(path string) bool {
+			return slices.ContainsFunc(patterns, func(pattern string) bool { return pathWithin(path, pattern) })
+		}
+		for _, path := range test.denied {
+			if !isDenied(path) {
+				t.Errorf("DENY of %s lets %s through: it has the patterns %q", test.path, path, patterns)
+			}
+		}
+		for _, path := range test.allowed {
+			if isDenied(path) {
+				t.Errorf("DENY of %s denies %s, too: it has the patterns %q", test.path, path, patterns)
+			}
+		}
+	}
+}

@@ -1,0 +1,67 @@
+package lint
+
+import (
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/plan"
+)
+
+func clientPlacementWarnings(set *state.Set, inbound *intent.Object) []plan.Problem {
+	var out []plan.Problem
+	for o := range set.List(intent.KindClient, inbound.Path) {
+		if len(set.ClientClusters(o)) == 0 && !set.IsOutsideClient(o) {
+			app := o.Spec.(*intent.ClientSpec).App
+			out = append(out, plan.NewProblem(o.Path, "its app %s is placed on no registered cluster, so nothing is generated for it: add it to the placements of its group", app))
+		}
+	}
+	return out
+}
+
+// clientIdentityWarnings warns of clients that are recognized only by the namespace of
+// their group, so that every workload there is accepted. A client that lists namespaces
+// or CIDRs asks for that itself.
+func clientIdentityWarnings(set *state.Set, inbound *intent.Object) []plan.Problem {
+	if !intent.RestrictsCallers(inbound) {
+		return nil
+	}
+	var out []plan.Problem
+	for o := range set.List(intent.KindClient, inbound.Path) {
+		c := plan.NewClient(set, o)
+		if c.ServiceAccount == "" && len(c.Spec.Namespaces) == 0 && len(c.Spec.CIDRs) == 0 && len(c.Namespaces) > 0 {
+			out = append(out, plan.NewProblem(c.Path, "it is recognized only by namespace %s, so every workload there may make the same calls: give it a serviceAccount", c.Namespaces[0]))
+		}
+	}
+	return out
+}
+
+// missingClientWarnings warns of a service that nobody may call, and of clients that may call
+// nothing.
+func missingClientWarnings(set *state.Set, inbound *intent.Object) []plan.Problem {
+	if !intent.RestrictsCallers(inbound) {
+		return nil
+	}
+	var out []plan.Problem
+	for o := range set.List(intent.KindClient, inbound.Path) {
+		c := plan.NewClient(set, o)
+		allow, _ := c.SplitByAction()
+		if len(allow) == 0 && set.RestrictsClient(o) {
+			out = append(out, plan.Problem{Intent: o.Path, Message: "it has no ALLOW access point, so it may call nothing: declare one, or set its access to all"})
+		}
+	}
+	if isExposed := inbound.Spec.(*intent.InboundSpec).ExternalSupport; !isExposed && hasNoClient(set, inbound) && len(set.ServerClusters(inbound)) > 0 {
+		out = append(out, plan.Problem{Intent: inbound.Path, Message: "no client is declared, so nobody inside the mesh may call it: declare one, or set its authorization to audit or open"})
+	} else if isExposed && set.RestrictsAddresses(inbound) && len(set.ClientsWithCIDRs(inbound.Path)) == 0 {
+		out = append(out, plan.Problem{Intent: inbound.Path, Message: "no client has cidrs, so with external.clientsOnly nobody outside the mesh may call it: declare one, or remove that field"})
+	}
+	return out
+}
+
+// hasNoClient reports whether no inbound of a service has a client.
+func hasNoClient(set *state.Set, inbound *intent.Object) bool {
+	for _, in := range set.InboundsOfService(inbound) {
+		for range set.List(intent.KindClient, in.Path) {
+			return false
+		}
+	}
+	return true
+}

@@ -1,0 +1,277 @@
+package lint
+
+import (
+	"context"
+	"encoding/binary"
+	"maps"
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/check/analysis"
+	"github.com/meshwright/meshwright/snapshot/diff"
+	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+	"github.com/meshwright/meshwright/snapshot/plan"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// Findings returns the findings of Istio's analyzers in all objects that each cluster gets. They judge
+// the objects that people and external generators wrote, so clusters without such objects have no
+// findings. Once it has analyzed most objects, it only counts the remaining clusters. It fails only if ctx ends.
+func Findings(ctx context.Context, set *state.Set, clusters []intent.Path, most int) (found map[intent.Path][]analysis.Finding, leftOut int, err error) {
+	found = map[intent.Path][]analysis.Finding{}
+	if set.Len(intent.KindIstioResource)+set.Len(intent.KindGeneratorResult) == 0 {
+		return found, 0, nil
+	}
+	fleet, d := newFleet(set), diff.New(set, set, nil)
+	known := map[string][]analysis.Finding{} // clusters with the same objects share the work
+	analyzed := 0
+	for _, cluster := range clusters {
+		if err := ctx.Err(); err != nil {
+			return nil, 0, err
+		}
+		c := clusterChange{Diff: d, cluster: cluster, unchanged: fleet.unitsOf(cluster)}
+		if !slices.ContainsFunc(c.unchanged, isWritten) {
+			continue
+		}
+		key := c.key()
+		findings, isKnown := known[key]
+		if !isKnown && analyzed >= most {
+			leftOut++
+			continue
+		}
+		if !isKnown {
+			objects := c.configsOf(set, c.unchanged)
+			findings = analysis.Analyze(objects, false)
+			known[key], analyzed = findings, analyzed+len(objects)
+		}
+		found[cluster] = findings
+	}
+	return found, leftOut, nil
+}
+
+// maxAnalyzed bounds how many objects a write may have analyzed, so that it does not take long.
+// When as many have been, the other clusters are left out. The first cluster never is.
+const maxAnalyzed = 5000
+
+// addFindings adds the findings of Istio's analyzers that are new after a change of some
+// units. They judge the objects that people and external generators wrote, so only clusters
+// with such objects are analyzed. It returns how many were left out because of [maxAnalyzed].
+// It stops early if ctx ends.
+func (w *writeWarnings) addFindings(ctx context.Context, d *diff.Diff) (skipped int) {
+	old, next := d.Old, d.New
+	if next.Len(intent.KindIstioResource)+next.Len(intent.KindGeneratorResult) == 0 {
+		return 0
+	}
+	analyzed := 0
+	known := map[string][]plan.Problem{} // clusters with the same objects share the work
+	changed := slices.DeleteFunc(d.Units(), func(p intent.Path) bool { return isPolicy(old.Get(p)) && isPolicy(next.Get(p)) })
+	related, areKnown := relatedUnits(old, next, changed)
+	// An Istio resource that is affected on some clusters only is still among the objects of the others.
+	areKnown = areKnown && !slices.ContainsFunc(changed, func(p intent.Path) bool { return isWritten(p) && old.Get(p) == next.Get(p) })
+	if areKnown && next.Len(intent.KindGeneratorResult) == 0 && !slices.ContainsFunc(slices.Concat(changed, related), isWritten) {
+		return 0
+	}
+	changes := clusterChanges(d, changed, related)
+	for _, cluster := range slices.Sorted(maps.Keys(changes)) {
+		if ctx.Err() != nil {
+			break
+		}
+		c := changes[cluster]
+		if next.Get(cluster) == nil || !c.findUnchanged(w.fleet, areKnown) {
+			continue
+		}
+		key := c.key()
+		problems, isKnown := known[key]
+		if !isKnown && analyzed >= maxAnalyzed {
+			skipped++
+			continue
+		}
+		if !isKnown {
+			var size int
+			problems, size = c.newProblems(w.canRead)
+			known[key], analyzed = problems, analyzed+size
+		}
+		w.add(problems, cluster)
+	}
+	return skipped
+}
+
+// clusterChange has the units that must be analyzed to find the effect of a change on one cluster.
+type clusterChange struct {
+	*diff.Diff
+	cluster       intent.Path
+	before, after []intent.Path // the changed units that the cluster has before and after the change
+	unchanged     []intent.Path // other units of the cluster, see findUnchanged
+}
+
+// key is equal for clusters in which the analyzers would see the same objects.
+func (c *clusterChange) key() string {
+	key := make([]byte, 0, 256)
+	add := func(set *state.Set, units []intent.Path) {
+		record := set.Get(c.cluster)
+		for _, unit := range units {
+			key = binary.AppendUvarint(key, uint64(c.Classifier(set, set.Get(unit)).ClassOf(record).ID))
+		}
+		key = append(key, 0)
+	}
+	add(c.Old, c.before)
+	add(c.New, c.after)
+	add(c.New, c.unchanged)
+	return string(key)
+}
+
+// configsOf returns the cluster's objects for several units.
+func (c *clusterChange) configsOf(set *state.Set, units []intent.Path) (out []resource.Config) {
+	for _, unit := range units {
+		out = append(out, c.Classifier(set, set.Get(unit)).ClassOf(set.Get(c.cluster)).Output().Configs...)
+	}
+	return out
+}
+
+// clusterChanges returns the changes of all clusters that get objects of some units.
+func clusterChanges(d *diff.Diff, changed, related []intent.Path) map[intent.Path]*clusterChange {
+	out := map[intent.Path]*clusterChange{}
+	each := func(set *state.Set, add func(c *clusterChange, unit intent.Path)) {
+		for _, unit := range changed {
+			for _, cluster := range d.Clusters(set, set.Get(unit)) {
+				if out[cluster] == nil {
+					out[cluster] = &clusterChange{Diff: d, cluster: cluster}
+				}
+				add(out[cluster], unit)
+			}
+		}
+	}
+	each(d.Old, func(c *clusterChange, unit intent.Path) { c.before = append(c.before, unit) })
+	each(d.New, func(c *clusterChange, unit intent.Path) { c.after = append(c.after, unit) })
+	for _, unit := range related {
+		for _, cluster := range plan.UnitClusters(d.New, d.New.Get(unit)) {
+			if c := out[cluster]; c != nil {
+				c.unchanged = append(c.unchanged, unit)
+			}
+		}
+	}
+	return out
+}
+
+// isWritten reports whether somebody wrote the objects of a unit, so that they may be wrong.
+func isWritten(unit intent.Path) bool {
+	return unit.Kind() == intent.KindIstioResource || unit.Kind() == intent.KindGeneratorResult
+}
+
+// isPolicy reports whether a unit is missing, or is an Istio resource that no analyzer compares with others.
+func isPolicy(unit *intent.Object) bool {
+	if unit == nil {
+		return true
+	}
+	spec, ok := unit.Spec.(*intent.IstioResourceSpec)
+	return ok && spec.Resource.Group() == resource.Types[resource.AuthorizationPolicy].Group
+}
+
+// maxRelated is how many related units are worth finding one by one. With more, it is cheaper to list those
+// of each cluster.
+const maxRelated = 200
+
+// relatedUnits lists the other units that analyzers may compare with changed ones, which are in path order.
+// It is false if that may be any.
+func relatedUnits(old, next *state.Set, changed []intent.Path) (related []intent.Path, areKnown bool) {
+	found := map[intent.Path]bool{}
+	for _, set := range []*state.Set{old, next} {
+		for _, path := range changed {
+			unit := set.Get(path)
+			if unit == nil {
+				continue
+			}
+			others, ok := set.RelatedByHost(unit, maxRelated)
+			for _, other := range others {
+				if _, isChanged := slices.BinarySearch(changed, other); !isChanged && next.Get(other) != nil {
+					found[other] = true
+				}
+			}
+			if !ok || len(found) > maxRelated {
+				return nil, false
+			}
+		}
+	}
+	return slices.Sorted(maps.Keys(found)), true
+}
+
+// findUnchanged finds the units that are analyzed together with the changed ones. It returns
+// false if the cluster has no written objects.
+//
+// They are the related units, if these are known. If not, and the change concerns a written object, they are
+// all units of the cluster: the object may refer to any of them. Otherwise it is enough to take the written
+// objects. Their references to other units are then broken before and after the change, and so are
+// no new findings.
+func (c *clusterChange) findUnchanged(f *fleet, hasRelated bool) bool {
+	changesWritten := slices.ContainsFunc(c.after, isWritten)
+	switch {
+	case hasRelated:
+	case changesWritten:
+		c.unchanged = f.unitsOf(c.cluster)
+	default:
+		for o := range c.New.SelectingCluster(c.cluster) {
+			if isWritten(o.Path) {
+				c.unchanged = append(c.unchanged, o.Path)
+			}
+		}
+	}
+	for o := range c.New.GeneratorResults(c.cluster) {
+		c.unchanged = append(c.unchanged, o.Path)
+	}
+	c.unchanged = sorted.Unique(c.unchanged)
+	hasWritten := changesWritten || slices.ContainsFunc(c.unchanged, isWritten)
+	c.unchanged = slices.DeleteFunc(c.unchanged, func(unit intent.Path) bool {
+		_, isChanged := slices.BinarySearch(c.after, unit)
+		return isChanged
+	})
+	return hasWritten
+}
+
+// comparedParts returns the parts of objects that analyzers compare with other objects. Most
+// changes are of policies, which have none.
+func comparedParts(configs []resource.Config) []string {
+	var out []string
+	for i := range configs {
+		if o := &configs[i]; o.Type.IsXDS() && o.Type.Group != resource.Types[resource.AuthorizationPolicy].Group {
+			out = append(out, o.Type.Kind+"\x00"+o.Namespace+"\x00"+o.Name+"\x00"+resource.MustMarshal(o.Spec))
+		}
+	}
+	return out
+}
+
+// newProblems returns the findings that are new after the change, for a reader, and how many objects
+// were analyzed. All parties to a conflict have the same message. It is returned once, if
+// possible for an intent that the change concerns.
+func (c *clusterChange) newProblems(canRead func(intent.Path) bool) (problems []plan.Problem, analyzed int) {
+	was, is := c.configsOf(c.Old, c.before), c.configsOf(c.New, c.after)
+	if slices.Equal(comparedParts(was), comparedParts(is)) {
+		return nil, 0
+	}
+	unchanged := slices.Clip(c.configsOf(c.New, c.unchanged)) // so that each append makes a copy
+	before := func() []resource.Config { return append(unchanged, was...) }
+	after := append(unchanged, is...)
+	canSee := func(origins ...intent.Path) bool {
+		return canRead == nil || !slices.ContainsFunc(origins, func(p intent.Path) bool { return !canRead(p) })
+	}
+	places := map[string]int{} // the place of each message in problems
+	for _, f := range analysis.AnalyzeChange(before, after) {
+		if len(f.Origins) == 0 { // something was not analyzed
+			f.Origins = c.after
+		}
+		if len(f.Origins) == 0 || !canSee(f.Origins[0]) {
+			continue
+		}
+		about := f.Origins[0]
+		message := f.Code + ": " + f.For(canSee).Message
+		i, isListed := places[message]
+		switch {
+		case !isListed:
+			places[message] = len(problems)
+			problems = append(problems, plan.Problem{Intent: about, Message: message})
+		case slices.Contains(c.after, plan.UnitOf(about)) && !slices.Contains(c.after, plan.UnitOf(problems[i].Intent)):
+			problems[i].Intent = about
+		}
+	}
+	return problems, len(after)
+}

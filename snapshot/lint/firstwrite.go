@@ -1,0 +1,36 @@
+package lint
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/diff"
+	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+	"github.com/meshwright/meshwright/snapshot/plan"
+)
+
+// A Warning is a problem of an intent.
+type Warning struct {
+	plan.Problem
+	Clusters []intent.Path // that have the problem; none for a warning about the intent itself
+}
+
+// FirstWriteWarnings returns all of [WriteWarnings] for a write that creates some objects of a Set in an
+// empty store, in the order of their intents. unanalyzed is the number of clusters that Istio's analyzers
+// skipped. It fails only if ctx ends.
+func FirstWriteWarnings(ctx context.Context, set *state.Set, paths []intent.Path) (warnings []Warning, unanalyzed int, err error) {
+	empty := state.NewSet()
+	w, err := collectWarnings(ctx, diff.New(empty, set, empty.ChangesTo(set, paths)), nil)
+	if err != nil {
+		return nil, 0, err
+	}
+	problems := slices.Collect(maps.Keys(w.clusters))
+	plan.SortProblems(problems)
+	for _, p := range problems {
+		warnings = append(warnings, Warning{p, sorted.Unique(w.clusters[p])})
+	}
+	return warnings, w.unanalyzed, nil
+}

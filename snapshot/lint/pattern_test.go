@@ -1,0 +1,63 @@
+package lint
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/fleettest"
+)
+
+func TestUnregisteredDomainWarnings(t *testing.T) {
+	m := fleettest.Shops(t, fleettest.Chain{Shops: 6, HasTrustDomains: true})
+	put := func(shop int, domain string) intent.Op {
+		return fleettest.PutOp(t, fleettest.ShopPath(shop), &intent.ClusterSpec{TrustDomain: domain})
+	}
+	for _, step := range []struct {
+		write string
+		op    intent.Op
+		want  string // the trust domain in the warning
+	}{
+		{"a deleted shop", fleettest.RemoveOp(fleettest.ShopPath(0)), "shop-0.shops.example"},
+		{"a shop in quarantine", put(1, "shop-1.shops.example"), ""},
+		{"another trust domain for it", put(1, "a.b.example"), "shop-1.shops.example"},
+		{"a trust domain that matches no pattern", put(1, "shop-2.shops.example"), ""},
+		{"a trust domain that stays registered", fleettest.RemoveOp(fleettest.ShopPath(1)), ""},
+	} {
+		warnings, err := validateWrite(t, m, nil, step.op)
+		if err != nil {
+			t.Fatal(err)
+		}
+		warnings = slices.DeleteFunc(warnings, func(w string) bool { return !strings.Contains(w, "by the pattern *.shops.example") })
+		if got := strings.Join(warnings, "\n"); len(warnings) > 1 || (got == "") != (step.want == "") || !strings.Contains(got, step.want) {
+			t.Errorf("%s has the warnings %q, want one only for %q", step.write, warnings, step.want)
+		}
+	}
+}
+
+func TestLongListWarnings(t *testing.T) {
+	m, path := fleettest.Shops(t, fleettest.Chain{Shops: 4 * (maxQuietList + 1), HasTrustDomains: true}), fleettest.ChainInbound("central-0")
+	inbound := func(scope intent.Scope, isExact bool) intent.Op {
+		spec := fleettest.ChainInboundSpec("central-0")
+		spec.Scope, spec.ExactPrincipals = scope, isExact
+		return fleettest.PutOp(t, path, spec)
+	}
+	noAccount := &intent.ClientSpec{App: "local-0", AppLabel: "app=local-0", Namespaces: []string{}, CIDRs: []string{}}
+	for _, step := range []struct {
+		write string
+		op    intent.Op
+		want  string
+	}{
+		{"a pattern", inbound(intent.ScopeFleet, false), ""},
+		{"a quarter of the shops", inbound(intent.ScopeRegion, false), "give the clusters that may call a suffix of their own"},
+		{"no service account", fleettest.PutOp(t, path+"/clients/local-0", noAccount), "give it a serviceAccount"},
+		{"a list on purpose", inbound("", true), ""},
+	} {
+		m.MustApply(t, step.op)
+		got := longListWarnings(m.Set(), m.Set().Get(path))
+		if step.want == "" && len(got) > 0 || step.want != "" && (len(got) != 1 || !strings.Contains(got[0].Message, step.want)) {
+			t.Errorf("%s has the warnings %v, want %q", step.write, got, step.want)
+		}
+	}
+}

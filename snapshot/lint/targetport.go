@@ -1,0 +1,63 @@
+package lint
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/plan"
+)
+
+// targetPortWarnings warns of policies that may refuse more calls than their intents say, because a
+// port has no targetPort. A service without a mesh needs none: its Service is generated.
+func targetPortWarnings(set *state.Set, inbound *intent.Object) (out []plan.Problem) {
+	spec := inbound.Spec.(*intent.InboundSpec)
+	unknown := plan.PortsWithoutTarget(spec.AllPorts())
+	if len(unknown) == 0 || !spec.IsInMesh() {
+		return nil
+	}
+	warnOfAssumption := func(p intent.Path, ports []string) {
+		out = append(out, plan.NewProblem(p, "calls to ports %s are refused if the Service maps them to other ports of the pods: give each its targetPort in the inbound intent", strings.Join(ports, ", ")))
+	}
+	if admitsByPort(set, inbound) {
+		warnOfAssumption(inbound.Path, unknown)
+	}
+	if !spec.HasSidecar() || !intent.RestrictsCallers(inbound) {
+		return out
+	}
+	for o := range set.List(intent.KindAccessPoint, inbound.Path) {
+		ap := o.Spec.(*intent.AccessPointSpec)
+		if ap.Action == intent.Deny {
+			if ports := plan.OverdeniedPorts(spec, ap); len(ports) > 0 {
+				out = append(out, plan.NewProblem(o.Path, "it also applies to ports %s, because it is unknown to which ports of the pods the Service leads: give each port its targetPort in the inbound intent", strings.Join(ports, ", ")))
+			}
+			continue
+		}
+		named := slices.DeleteFunc(slices.Clone(unknown), func(port string) bool {
+			return !slices.ContainsFunc(ap.Ports, func(number int) bool { return strconv.Itoa(number) == port })
+		})
+		if len(named) > 0 {
+			warnOfAssumption(o.Path, named)
+		}
+	}
+	return out
+}
+
+// admitsByPort reports whether the callers of an inbound are admitted to its own ports only: by a NetworkPolicy,
+// by a policy for some of several ports, or beside another inbound of the same pods.
+func admitsByPort(set *state.Set, inbound *intent.Object) bool {
+	spec, isRestricted := inbound.Spec.(*intent.InboundSpec), intent.RestrictsCallers(inbound)
+	exposures, _ := spec.Exposures()
+	if isRestricted && (!spec.HasSidecar() || len(exposures) > 0 && len(exposures) < len(spec.AllPorts())) {
+		return true
+	}
+	for other := range set.InboundsWithSamePods(inbound) {
+		acceptsPlainText := spec.TLSMode() != intent.TLSMutual && other.Spec.(*intent.InboundSpec).TLSMode() == intent.TLSMutual
+		if runTogether(set, inbound, other) && (isRestricted || intent.RestrictsCallers(other) || acceptsPlainText) {
+			return true
+		}
+	}
+	return false
+}

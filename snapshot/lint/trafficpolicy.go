@@ -1,0 +1,106 @@
+package lint
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/snapshot/plan"
+)
+
+// sidecarCallerClusters lists the clusters from which sidecars or ingress gateways call an inbound.
+func sidecarCallerClusters(set *state.Set, inbound *intent.Object) []intent.Path {
+	var lists [][]intent.Path
+	add := func(clusters []intent.Path, isCaller func(cluster *intent.Object) bool) {
+		var callers []intent.Path
+		for _, cluster := range set.RecordsOf(clusters) {
+			if isCaller(cluster) {
+				callers = append(callers, cluster.Path)
+			}
+		}
+		lists = append(lists, callers)
+	}
+	for client := range set.List(intent.KindClient, inbound.Path) {
+		if set.MayUseAmbient() {
+			add(set.ClientClusters(client), func(c *intent.Object) bool { return plan.ClientPlane(set, client, c).HasSidecars() })
+		} else {
+			lists = append(lists, set.ClientClusters(client))
+		}
+	}
+	if set.ExternalHost(inbound) != "" {
+		add(set.ServerClusters(inbound), func(c *intent.Object) bool { return c.Spec.(*intent.ClusterSpec).Gateway(intent.Ingress) != nil })
+	}
+	return state.UniteClusters(lists...)
+}
+
+// podSettingWarnings warns of settings that choose among pods, if some calls go to other clusters
+// while nothing has failed. Their callers see only the east-west gateways.
+func podSettingWarnings(set *state.Set, inbound *intent.Object) []plan.Problem {
+	spec := intent.ServiceSpec(set.InboundsOfService(inbound))
+	if !spec.HasSidecar() || spec.TrafficPolicy == nil || spec.TrafficPolicy.LoadBalancing == nil {
+		return nil
+	}
+	setting := "consistentHash"
+	if lb := spec.TrafficPolicy.LoadBalancing; lb.WarmupSeconds > 0 {
+		setting = "warmupSeconds"
+	} else if lb.ConsistentHash == nil {
+		return nil
+	}
+	locality := spec.TrafficPolicy.Locality
+	reach, isSpread := set.Reach(inbound), locality != nil && locality.Mode != "" && locality.Mode != "local-first"
+	var clusters []intent.Path
+	for _, cluster := range sidecarCallerClusters(set, inbound) {
+		servers := reach.ServersFor(cluster)
+		if _, isLocal := slices.BinarySearch(servers, cluster); isSpread && len(servers) > 1 || !isLocal && len(servers) > 0 {
+			clusters = append(clusters, cluster)
+		}
+	}
+	if len(clusters) == 0 {
+		return nil
+	}
+	return []plan.Problem{plan.NewProblem(inbound.Path,
+		"trafficPolicy.loadBalancing.%s does not choose the pod for calls from %s that go to another cluster, whose gateway gives each connection to any pod: run app %s beside its clients, with the locality mode local-first",
+		setting, set.DescribeClusters(clusters), spec.App)}
+}
+
+// failoverPortWarnings warns of a port whose targetPort is not stated, if callers fail over from the
+// pods of their own cluster. These calls must pass the Kubernetes Service, see [plan.Entry].
+func failoverPortWarnings(set *state.Set, inbound *intent.Object) []plan.Problem {
+	spec := inbound.Spec.(*intent.InboundSpec)
+	ports := plan.PortsWithoutTarget(spec.AllPorts())
+	if len(ports) == 0 || !spec.HasSidecar() || spec.Headless {
+		return nil
+	}
+	reach := set.Reach(inbound)
+	if scope := reach.Scope(); scope == intent.ScopeDefault || scope == intent.ScopeCluster {
+		return nil // callers with an instance of their own use no other
+	}
+	hasGateway := func(cluster intent.Path) bool { return plan.HasEastWestGateway(set.Get(cluster)) }
+	if !slices.ContainsFunc(set.ServerClusters(inbound), hasGateway) {
+		return nil
+	}
+	for _, cluster := range sidecarCallerClusters(set, inbound) {
+		servers := reach.ServersFor(cluster)
+		if _, isLocal := slices.BinarySearch(servers, cluster); isLocal && len(servers) > 1 && !plan.ServedPlane(set, inbound, set.Get(cluster)).HasZtunnel() {
+			return []plan.Problem{plan.NewProblem(inbound.Path,
+				"port %s has no targetPort, so calls go through the Kubernetes Service, and only those to the global name that no rule sends to a version fail over: state targetPort to balance each call over the ready pods, and to fail over by every name", strings.Join(ports, ", "))}
+		}
+	}
+	return nil
+}
+
+// idleTimeoutWarnings warns of an idle timeout that the service's own sidecars cut short.
+func idleTimeoutWarnings(_ *state.Set, inbound *intent.Object) []plan.Problem {
+	spec := inbound.Spec.(*intent.InboundSpec)
+	if !spec.HasSidecar() || spec.TrafficPolicy == nil {
+		return nil
+	}
+	if d, err := time.ParseDuration(spec.TrafficPolicy.IdleTimeout); err != nil || d <= generate.DefaultIdleTimeout {
+		return nil
+	}
+	return []plan.Problem{plan.NewProblem(inbound.Path,
+		"trafficPolicy.idleTimeout is %s, but the sidecars of the service's pods close idle connections after an hour: set ISTIO_META_IDLE_TIMEOUT in their proxyMetadata, too", spec.TrafficPolicy.IdleTimeout)}
+}

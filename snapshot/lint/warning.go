@@ -1,0 +1,134 @@
+package lint
+
+import (
+	"context"
+	"slices"
+	"sync"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/affected"
+	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+	"github.com/meshwright/meshwright/snapshot/plan"
+)
+
+// warners find legal but unwise settings of a unit, one function for each
+// matter. They look at the intents, for all clusters together. A part that can't be generated
+// for one cluster is a problem of that cluster, which its plan reports.
+//
+// A warning must name the fix. A fleet that works as its author meant it to
+// has no warnings.
+var warners = map[intent.Kind][]func(set *state.Set, unit *intent.Object) []plan.Problem{
+	intent.KindInbound: {
+		unplacedServiceWarnings,
+		clientPlacementWarnings,
+		clientIdentityWarnings,
+		longListWarnings,
+		missingClientWarnings,
+		accessPointWarnings,
+		overlappingSelectorWarnings,
+		targetPortWarnings,
+		ambientFailoverWarnings,
+		routeWarnings,
+		sidecarlessWarnings,
+		publicNameWarnings,
+		podSettingWarnings,
+		failoverPortWarnings,
+		idleTimeoutWarnings,
+		deletedClusterWarnings,
+	},
+	intent.KindGroup:         {deletedClusterWarnings},
+	intent.KindOutbound:      {outboundPlacementWarnings, egressCallerWarnings},
+	intent.KindIstioResource: {istioResourceWarnings, sharedAddressWarnings, deletedClusterWarnings},
+}
+
+// A clusterWarner returns the messages about a unit on one cluster. They may depend only on the cluster's
+// variant in [plan.ClusterVariants], because equal clusters are asked once.
+type clusterWarner func(cluster *intent.Object) []string
+
+// clusterWarners are like warners, for matters that depend on the cluster. They return nil if a matter does
+// not concern a unit on any cluster.
+var clusterWarners = map[intent.Kind][]func(set *state.Set, unit *intent.Object) clusterWarner{
+	intent.KindInbound:       {enforcementWarnings, waypointRouteWarnings},
+	intent.KindOutbound:      {ambientNeighborWarnings},
+	intent.KindGroup:         {sidecarScopeWarnings},
+	intent.KindIstioResource: {wasmPluginWarnings, addresslessEntryWarnings, limitationWarnings, ownPolicyWarnings},
+}
+
+// UnitWarnings lists the warnings about a unit, in the order of the intents that they
+// are about. It is pure, like [plan.Build].
+func UnitWarnings(set *state.Set, unit *intent.Object) []plan.Problem {
+	return newFleet(set).warnings(unit, plan.UnitClusters)
+}
+
+// warnings is like [UnitWarnings], but runs the clusterWarners only for the listed clusters.
+func (f *fleet) warnings(unit *intent.Object, clustersOf affected.ClusterLister) []plan.Problem {
+	set := f.set
+	var out []plan.Problem
+	for _, warn := range warners[unit.Kind()] {
+		out = append(out, warn(set, unit)...)
+	}
+	parts := sync.OnceValue(func() [][]intent.Path { return plan.VariantFunc(f.variantOf).Partition(set, clustersOf(set, unit)) })
+	byMessage := map[string][]intent.Path{}
+	for _, newWarner := range clusterWarners[unit.Kind()] {
+		warn := newWarner(set, unit)
+		if warn == nil {
+			continue
+		}
+		for _, clusters := range parts() {
+			for _, message := range warn(set.Get(clusters[0])) {
+				byMessage[message] = append(byMessage[message], clusters...)
+			}
+		}
+	}
+	for message, clusters := range byMessage {
+		out = append(out, plan.NewProblem(unit.Path, "on %s, %s", set.DescribeClusters(sorted.Unique(clusters)), message))
+	}
+	plan.SortProblems(out)
+	return slices.Compact(out)
+}
+
+// Warnings lists the warnings about some intents, about anything below them, and about the
+// intents above them. It fails only if ctx ends.
+func Warnings(ctx context.Context, set *state.Set, paths ...intent.Path) ([]plan.Problem, error) {
+	byUnit := map[*intent.Object][]intent.Path{}
+	for _, p := range paths {
+		for _, unit := range plan.UnitsAt(set, p) {
+			byUnit[unit] = append(byUnit[unit], p)
+		}
+	}
+	var out []plan.Problem
+	f := newFleet(set)
+	for unit, paths := range byUnit {
+		if err := ctx.Err(); err != nil {
+			return nil, err
+		}
+		for _, w := range f.warnings(unit, plan.UnitClusters) {
+			if slices.ContainsFunc(paths, func(p intent.Path) bool { return w.Intent.IsWithin(p) || p.IsWithin(w.Intent) }) {
+				out = append(out, w)
+			}
+		}
+	}
+	plan.SortProblems(out)
+	return out, nil
+}
+
+// warnWhere returns a warner with one message, for the clusters to which it applies.
+func warnWhere(message string, appliesTo func(cluster *intent.Object) bool) clusterWarner {
+	return func(cluster *intent.Object) []string {
+		if !appliesTo(cluster) {
+			return nil
+		}
+		return []string{message}
+	}
+}
+
+// deletedClusterWarnings warns of the clusters that a unit or its routing rules still name after their deletion.
+func deletedClusterWarnings(set *state.Set, unit *intent.Object) (out []plan.Problem) {
+	for _, o := range slices.AppendSeq([]*intent.Object{unit}, set.RoutingRules(unit.Path)) {
+		for _, cluster := range set.MissingClusters(o) {
+			out = append(out, plan.NewProblem(o.Path, "it names cluster %s, which does not exist: remove the name, or it will apply to a new cluster of that name", cluster.ClusterName()))
+		}
+	}
+	return out
+}

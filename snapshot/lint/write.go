@@ -1,0 +1,127 @@
+package lint
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/diff"
+	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+	"github.com/meshwright/meshwright/snapshot/plan"
+)
+
+// WriteWarnings returns the warnings for the response to a write, including lost routes and the new findings of
+// Istio's analyzers. It leaves out the intents that canRead rejects; nil allows all. It fails only if ctx ends.
+func WriteWarnings(ctx context.Context, d *diff.Diff, canRead func(intent.Path) bool) ([]string, error) {
+	w, err := collectWarnings(ctx, d, canRead)
+	if err != nil {
+		return nil, err
+	}
+	return w.lines(), nil
+}
+
+func collectWarnings(ctx context.Context, d *diff.Diff, canRead func(intent.Path) bool) (*writeWarnings, error) {
+	written := slices.DeleteFunc(state.ChangedPaths(d.Changes), func(p intent.Path) bool { return p.Kind() == intent.KindRetention })
+	w := newWriteWarnings(d.New, written, canRead)
+	for _, path := range d.Units() {
+		if unit := d.New.Get(path); unit != nil && ctx.Err() == nil {
+			w.addUnit(d, unit)
+		}
+	}
+	w.add(unregisteredDomainWarnings(d.New, d.Changes))
+	w.add(renameWarnings(d.Old, d.New, d.Changes))
+	w.add(retentionWarnings(d.New, d.Changes))
+	w.add(lostRouteWarnings(ctx, d))
+	w.unanalyzed = w.addFindings(ctx, d)
+	return w, ctx.Err()
+}
+
+// addUnit adds the warnings about a unit, and the further problems that some clusters have with it.
+func (w *writeWarnings) addUnit(d *diff.Diff, unit *intent.Object) {
+	general := w.fleet.warnings(unit, d.Clusters)
+	w.add(general)
+	for class, clusters := range d.Classifier(d.New, unit).Partition(d.Clusters(d.New, unit)) {
+		problems := slices.Clone(class.Output().Problems)
+		w.add(slices.DeleteFunc(problems, func(p plan.Problem) bool { return slices.Contains(general, p) }), clusters...)
+	}
+}
+
+// CurrentWarnings returns the warnings for the response to a write that changes nothing:
+// those about the written intents and everything below them. It leaves out warnings about
+// intents that the writer can't read; a nil canRead means that the writer can read
+// everything.
+func CurrentWarnings(ctx context.Context, set *state.Set, canRead func(intent.Path) bool, paths ...intent.Path) ([]string, error) {
+	found, err := Warnings(ctx, set, paths...)
+	if err != nil {
+		return nil, err
+	}
+	w := newWriteWarnings(set, paths, canRead)
+	w.add(found)
+	return w.lines(), nil
+}
+
+// maxWriteWarnings is the largest number of warnings in the response to one write.
+const maxWriteWarnings = 100
+
+// writeWarnings collects the warnings for the response to a write: those about the
+// intents that it affects, and the problems that some clusters have with them.
+type writeWarnings struct {
+	fleet    *fleet                         // after the write
+	about    intent.Path                    // contains all written intents; names in messages are relative to it
+	canRead  func(intent.Path) bool         // nil: the writer can read everything
+	clusters map[plan.Problem][]intent.Path // the clusters that have a problem; none for a warning about the intent itself
+
+	unanalyzed int // the number of clusters that Istio's analyzers skipped
+}
+
+// newWriteWarnings returns an empty collection for a write of some intents.
+func newWriteWarnings(next *state.Set, written []intent.Path, canRead func(intent.Path) bool) *writeWarnings {
+	w := &writeWarnings{fleet: newFleet(next), canRead: canRead, clusters: map[plan.Problem][]intent.Path{}}
+	for i, p := range written {
+		if i == 0 {
+			w.about = p
+		}
+		for w.about != "" && !p.IsWithin(w.about) {
+			w.about = w.about.Parent()
+		}
+	}
+	return w
+}
+
+// add adds the problems of some clusters or, without clusters, warnings about intents.
+func (w *writeWarnings) add(list []plan.Problem, clusters ...intent.Path) {
+	for _, p := range list {
+		if w.canRead != nil {
+			if !w.canRead(p.Intent) {
+				continue
+			}
+			p = p.For(w.canRead)
+		}
+		w.clusters[p] = append(w.clusters[p], clusters...)
+	}
+}
+
+// lines returns the warnings in the order of their intents.
+func (w *writeWarnings) lines() []string {
+	problems := slices.Collect(maps.Keys(w.clusters))
+	plan.SortProblems(problems)
+	out := []string{}
+	for i, p := range problems {
+		if i == maxWriteWarnings {
+			out = append(out, fmt.Sprintf("and %d more: see the status of each intent", len(problems)-i))
+			break
+		}
+		name := plan.ShortName(p.Intent, w.about)
+		if clusters := w.clusters[p]; len(clusters) > 0 {
+			name += " on " + w.fleet.set.DescribeClusters(sorted.Unique(clusters))
+		}
+		out = append(out, name+": "+p.Message)
+	}
+	if w.unanalyzed > 0 {
+		out = append(out, fmt.Sprintf("so much changes that Istio's analyzers have left out %d clusters: meshwright analyze shows the findings for them", w.unanalyzed))
+	}
+	return out
+}

@@ -1,0 +1,86 @@
+package lint
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/admission"
+	"github.com/meshwright/meshwright/snapshot/diff"
+	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/snapshot/plan"
+)
+
+// validateWrite applies operations that the store accepts, and validates their changes.
+func validateWrite(t testing.TB, m *fleettest.MemoryStore, canRead func(intent.Path) bool, ops ...intent.Op) ([]string, error) {
+	t.Helper()
+	d := diff.New(m.MustChange(t, ops...))
+	if err := admission.Validate(t.Context(), d, canRead); err != nil {
+		return nil, err
+	}
+	return WriteWarnings(t.Context(), d, canRead)
+}
+
+// TestOlderReleaseWarnings checks that a cluster's record may state a release that does
+// not know fields that the cluster already has. The response to the write and the cluster's
+// problems name the fields that have no effect.
+func TestOlderReleaseWarnings(t *testing.T) {
+	m := fleettest.Clusters(t, 2)
+	m.MustApply(t, fleettest.GroupOps(t, 0, fleettest.GroupSpec("shop", 0, 0))...)
+	raw := fleettest.IstioResourceSpec("r", 0, 1)
+	raw.Resource.Kind, raw.Resource.Spec = "DestinationRule", json.RawMessage(`{"host":"a.example.com","trafficPolicy":{"loadBalancer":{"backendUtilization":{}}}}`)
+	m.MustApply(t, fleettest.PutOp(t, fleettest.IstioResourcePath(0, 0), raw))
+	cluster := fleettest.ClusterSpec(0)
+	cluster.Istio = &intent.IstioInstall{Version: "1.30.4"}
+	warnings, err := validateWrite(t, m, nil, fleettest.PutOp(t, fleettest.ClusterPath(0), cluster))
+	if err != nil {
+		t.Fatal(err)
+	}
+	const want = "DestinationRule.trafficPolicy.loadBalancer.backendUtilization needs Istio 1.32 or later, and the cluster runs 1.30.4"
+	if !strings.Contains(strings.Join(warnings, "\n"), want) {
+		t.Errorf("warnings are %q, want one with %s", warnings, want)
+	}
+	for i, wanted := range []bool{true, false} {
+		resources, problems := generate.Configs(plan.Build(m.Set(), m.Set().Get(fleettest.IstioResourcePath(0, 0)), m.Set().Get(fleettest.ClusterPath(i))))
+		if len(resources) != 1 || wanted != (len(problems) == 1 && strings.Contains(problems[0].Message, want)) {
+			t.Errorf("cluster %d gets %d objects with the problems %v", i, len(resources), problems)
+		}
+	}
+}
+
+// TestWriteWarnings checks the warnings in the response to a write: each is there once,
+// with its clusters, and none names an intent that the writer may not read.
+func TestWriteWarnings(t *testing.T) {
+	reviews, metrics := intent.Path("/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews"), intent.Path("/v2/projects/ops/composite-apps/watch/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/metrics")
+	problems := []plan.Problem{
+		plan.NewProblem(reviews, "this cluster has no region"),
+		plan.NewProblem(reviews, "%s has the same pods", metrics),
+		plan.NewProblem(metrics, "%s has the same pods", reviews),
+	}
+	for name, test := range map[string]struct {
+		canRead func(intent.Path) bool
+		want    []string
+	}{
+		"an admin": {nil, []string{
+			"inbound intent ops/watch/v1/prod/main/metrics on edge/a, edge/b: inbound intent shop/store/v1/prod/main/reviews has the same pods",
+			"inbound intent reviews on edge/a, edge/b: inbound intent ops/watch/v1/prod/main/metrics has the same pods",
+			"inbound intent reviews on edge/a, edge/b: this cluster has no region",
+		}},
+		"a tenant": {func(p intent.Path) bool { return strings.HasPrefix(string(p), "/v2/projects/shop/") }, []string{
+			"inbound intent reviews on edge/a, edge/b: an intent that you may not read has the same pods",
+			"inbound intent reviews on edge/a, edge/b: this cluster has no region",
+		}},
+	} {
+		w := newWriteWarnings(state.NewSet(), []intent.Path{reviews, reviews + "/clients/web"}, test.canRead)
+		w.add(problems, intent.ClusterPath("edge", "b"))
+		w.add(problems, intent.ClusterPath("edge", "a"))
+		if diff := cmp.Diff(test.want, w.lines()); diff != "" {
+			t.Errorf("warnings for %s (-want +got):\n%s", name, diff)
+		}
+	}
+}

@@ -1,0 +1,29 @@
+package resource
+
+// Change is one object before and after a write. Old is nil for a new object, and New is nil for a deleted one.
+type Change struct{ Old, New *Resource }
+
+// Compare returns the objects that differ between two lists. It identifies them by type, namespace and name.
+func Compare(old, next []*Resource) (changes []Change) {
+	type key struct {
+		id              TypeID
+		namespace, name string
+	}
+	keyOf := func(o *Resource) key { return key{o.Type.ID, o.Namespace, o.Name} }
+	removed := make(map[key]*Resource, len(old))
+	for _, o := range old {
+		removed[keyOf(o)] = o
+	}
+	for _, o := range next {
+		if was := removed[keyOf(o)]; was == nil || was.Hash != o.Hash {
+			changes = append(changes, Change{was, o})
+		}
+		delete(removed, keyOf(o))
+	}
+	for _, o := range old {
+		if removed[keyOf(o)] != nil {
+			changes = append(changes, Change{Old: o})
+		}
+	}
+	return changes
+}
