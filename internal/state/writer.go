@@ -60,7 +60,7 @@ func NewWriter(log Log) *Writer { return &Writer{log: log} }
 // Update calls decide with the current Set, and commits the outcome. If another write changes
 // something that decide has read, Update starts again. Successful and rejected writes are linearizable.
 //
-// The error is that of decide, of ctx, or of [Log.Propose]. Unless it is [intent.ErrUnknownOutcome], nothing has changed.
+// The error is that of decide or of [Log.Propose]. Unless it is [intent.ErrUnknownOutcome], nothing has changed.
 func (w *Writer) Update(ctx context.Context, priority Priority, decide DecideFunc) (Result, error) {
 	write := &queuedWrite{priority: priority}
 	defer w.dequeue(write)
@@ -73,7 +73,7 @@ func (w *Writer) Update(ctx context.Context, priority Priority, decide DecideFun
 
 		switch {
 		case ctx.Err() != nil: // an interrupted decision may be incomplete
-			return Result{}, ctx.Err()
+			return Result{}, errors.Join(intent.ErrUnavailable, ctx.Err())
 		case err == nil && outcome == nil:
 			return Result{Revision: set.revision}, nil
 		case err == nil && !outcome.isEmpty():
@@ -132,7 +132,7 @@ func (w *Writer) awaitTurn(ctx context.Context, write *queuedWrite, outcome *Out
 		select {
 		case <-blocker.done:
 		case <-ctx.Done():
-			return ctx.Err()
+			return errors.Join(intent.ErrUnavailable, ctx.Err())
 		}
 	}
 }
