@@ -131,7 +131,12 @@ func (s *Set) Apply(o *Outcome, appendedAt time.Time) (*Set, Result, error) {
 // apply writes everything in an outcome except its lease.
 func (tx *Txn) apply(o *Outcome) ([]Change, error) {
 	for _, stored := range o.Objects {
-		tx.replace(stored.Path, tx.stamp(stored.Body, o))
+		stamped := tx.stamp(stored.Body, o)
+		lacksChange := stored.Path.Kind() == intent.KindRollout && IsActiveRollout(stamped) && stamped.Spec.(*intent.RolloutSpec).Resolved == nil
+		if stored.Path.Kind() == "" || lacksChange {
+			return nil, fmt.Errorf("the outcome contains an unknown or incomplete object at %q", stored.Path)
+		}
+		tx.replace(stored.Path, stamped)
 	}
 	for _, v := range o.VIPs {
 		tx.SetVIP(v.Host, v.VIP)
@@ -189,7 +194,7 @@ func (tx *Txn) stamp(decided *intent.Object, o *Outcome) *intent.Object {
 	if spec, ok := decided.Spec.(*intent.RolloutSpec); ok {
 		r := *spec
 		r.Progress = r.Progress.Committed(uint64(o.Revision), uint64(tx.next.revision), tx.next.at)
-		if IsActiveRollout(decided) && r.Resolved == nil { // see withoutKnownChange
+		if IsActiveRollout(decided) && r.Resolved == nil && old != nil { // see withoutKnownChange
 			known := old.Spec.(*intent.RolloutSpec)
 			r.Ops, r.Resolved = known.Ops, known.Resolved
 		}
