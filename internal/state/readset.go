@@ -55,6 +55,7 @@ const (
 	claimSpace     = "/claim"
 	leaseSpace     = "/lease"
 	receiptSpace   = "/receipt"
+	settingsSpace  = "/settings" // only the wildcard writes it
 	usageSpace     = "/usage"
 )
 

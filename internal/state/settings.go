@@ -7,7 +7,10 @@ import (
 )
 
 // Settings returns the settings that all nodes share.
-func (s *Set) Settings() intent.Settings { return s.settings }
+func (s *Set) Settings() intent.Settings {
+	track(s.reads, settingsSpace, "")
+	return s.settings
+}
 
 // Configure returns the outcome that changes the settings, or an [intent.Error]. The suffix of default global names
 // can't change while it is in use, because the index and the addresses contain these names.
