@@ -50,6 +50,11 @@ func (tx *txn) restore(c Command) error {
 	if err := r.endNewerRollouts(c); err != nil {
 		return err
 	}
+	for o := range tx.next.List(intent.KindCluster, "") { // only this read detects a cluster that is registered meanwhile
+		if err := tx.checkAuthorities(o, o.Spec.(*intent.ClusterSpec)); err != nil {
+			return err
+		}
+	}
 	_, err := tx.allocateVIPs()
 	return err
 }
