@@ -244,7 +244,11 @@ func (tx *txn) carryRollouts(c Command) error {
 	}
 	// The rules accept a cluster without reading the intents that conflict there, so its read set says too little.
 	writesCluster := c.Kind != Quarantine && slices.ContainsFunc(changed, func(p intent.Path) bool { return p.Kind() == intent.KindCluster })
-	affected := slices.DeleteFunc(tx.next.ActiveRollouts(), func(o *intent.Object) bool { return !writesCluster && !tx.next.MayDependOn(o) })
+	// The limits that a rollout writes depend on objects of its group whose own rules read nothing of the rollout.
+	inSameGroup := tx.next.RolloutsAt(changed...)
+	affected := slices.DeleteFunc(tx.next.ActiveRollouts(), func(o *intent.Object) bool {
+		return !writesCluster && !slices.Contains(inSameGroup, o) && !tx.next.MayDependOn(o)
+	})
 
 	for _, o := range affected {
 		if err := tx.carryRollout(c, o, changed); err != nil {
