@@ -243,7 +243,8 @@ func (tx *txn) carryRollouts(c Command) error {
 		return nil
 	}
 	// The rules accept a cluster without reading the intents that conflict there, so its read set says too little.
-	writesCluster := c.Kind != Quarantine && slices.ContainsFunc(changed, func(p intent.Path) bool { return p.Kind() == intent.KindCluster })
+	startsQuarantine := c.Kind == Quarantine && !c.Quarantine.IsRelease
+	writesCluster := !startsQuarantine && slices.ContainsFunc(changed, func(p intent.Path) bool { return p.Kind() == intent.KindCluster })
 	// The limits that a rollout writes depend on objects of its group whose own rules read nothing of the rollout.
 	inSameGroup := tx.next.RolloutsAt(changed...)
 	affected := slices.DeleteFunc(tx.next.ActiveRollouts(), func(o *intent.Object) bool {
