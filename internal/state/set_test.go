@@ -1,102 +1,19 @@
 package state
 
 import (
-	"iter"
-	"slices"
 	"strings"
 	"testing"
-
-	"github.com/google/go-cmp/cmp"
+	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// transaction returns the command with some operations.
-func transaction(ops ...intent.Op) Command { return Command{Kind: Transact, Ops: ops} }
-
-// putOp returns the operation that stores an object as it is given, without defaults.
-func putOp(p intent.Path, spec intent.Spec, labels map[string]string) intent.Op {
-	return intent.Op{Method: intent.Put, Path: p, Object: &intent.Object{Path: p, Metadata: intent.Metadata{Name: p.Name(), Labels: labels}, Spec: spec}}
-}
-
-// short lists the short paths of values.
-func short[T any](seq iter.Seq[T], path func(T) intent.Path) string {
-	var out []string
-	for v := range seq {
-		out = append(out, shorten(string(path(v))))
-	}
-	return strings.Join(out, " ")
-}
-
-func TestSetQueries(t *testing.T) {
-	labels := func(env string) map[string]string { return map[string]string{"env": env, "tier": "edge"} }
-	group := func(ns string, placements ...intent.Placement) *intent.GroupSpec {
-		return &intent.GroupSpec{Namespace: ns, Placements: placements}
-	}
-	web := &intent.GroupRef{Project: "p", CompositeApp: "a", Version: "v1", Group: "web"}
-	s := mustApply(t, NewSet(), transaction(
-		putOp(lengthen("C/acme/c"), &intent.ClusterSpec{}, labels("prod")), putOp(lengthen("C/acme/a"), &intent.ClusterSpec{}, labels("prod")),
-		putOp(lengthen("C/acme/b"), &intent.ClusterSpec{}, labels("test")), putOp(lengthen("C/acme/d"), &intent.ClusterSpec{}, nil),
-		putOp(lengthen("G/web"), group("shop",
-			intent.Placement{App: "cart", Clusters: []intent.ClusterRef{{ClusterProvider: "acme", Cluster: "d"}, {ClusterProvider: "acme", Cluster: "a"}}, Selector: &intent.Selector{MatchLabels: map[string]string{"tier": "edge", "env": "prod"}}},
-			intent.Placement{App: "front", Clusters: []intent.ClusterRef{{ClusterProvider: "acme", Cluster: "b"}}}), nil),
-		putOp(lengthen("G/web-1"), group("pay", intent.Placement{App: "front", Selector: &intent.Selector{MatchLabels: map[string]string{"env": "test"}}}), nil),
-		putOp(lengthen("G/web/T/t"), &intent.TrafficGroupSpec{}, nil), putOp(lengthen("G/web-1/T/t"), &intent.TrafficGroupSpec{}, nil),
-		putOp(lengthen("G/web/T/t/I/cart"), &intent.InboundSpec{App: "cart", ServiceName: "cart", Port: 80, Protocol: "HTTP", Ports: []intent.ServicePort{{Port: 9, Protocol: "TCP"}, {Name: "x", Port: 10}}}, nil),
-		putOp(lengthen("G/web/T/t/I/cart-2"), &intent.InboundSpec{App: "none", ServiceName: "cart-2", Protocol: "TCP"}, nil),
-		putOp(lengthen("G/web-1/T/t/I/pay"), &intent.InboundSpec{App: "front", ServiceName: "pay", GlobalName: "pay.example"}, nil),
-		putOp(lengthen("G/web/T/t/I/cart/K/front"), &intent.ClientSpec{App: "front"}, nil),
-		putOp(lengthen("G/web-1/T/t/I/pay/K/front"), &intent.ClientSpec{App: "front", Group: web}, nil),
-		putOp(lengthen("G/web/T/t/X/one"), &intent.IstioResourceSpec{Clusters: intent.ClusterChoice{Selector: &intent.Selector{MatchLabels: map[string]string{"env": "test"}}}, Resource: intent.KubernetesObject{Kind: "Gateway"}}, nil),
-		putOp(lengthen("G/web/T/t/X/two"), &intent.IstioResourceSpec{Clusters: intent.ClusterChoice{Clusters: []intent.ClusterRef{{ClusterProvider: "acme", Cluster: "a"}}}, Resource: intent.KubernetesObject{Kind: "Gateway", Metadata: intent.KubernetesMetadata{Name: "g", Namespace: "other"}}}, nil),
-	))
-	object := func(o *intent.Object) intent.Path { return o.Path }
-	self := func(p intent.Path) intent.Path { return p }
-	paths := func(list []intent.Path) string { return short(slices.Values(list), self) }
-	get := func(shortPath string) *intent.Object { return s.Get(lengthen(shortPath)) }
-	cart := get("G/web/T/t/I/cart")
-	cartSpec := cart.Spec.(*intent.InboundSpec)
-	for question, answer := range map[string][2]string{
-		"all clusters":             {short(s.List(intent.KindCluster, ""), object), "C/acme/a C/acme/b C/acme/c C/acme/d"},
-		"a collection":             {short(s.List(intent.KindInbound, "G/web/T/t"), object), ""},
-		"a group's inbounds":       {short(s.List(intent.KindInbound, lengthen("G/web")), object), "G/web/T/t/I/cart G/web/T/t/I/cart-2"},
-		"a page":                   {short(s.ListAfter(intent.KindCluster, "", lengthen("C/acme/b")), object), "C/acme/c C/acme/d"},
-		"after a missing path":     {short(s.ListAfter(intent.KindCluster, "", lengthen("C/acme/aa")), object), "C/acme/b C/acme/c C/acme/d"},
-		"children":                 {short(s.Children(lengthen("G/web")), object), "G/web/T/t G/web/T/t/I/cart G/web/T/t/I/cart-2 G/web/T/t/I/cart/K/front G/web/T/t/X/one G/web/T/t/X/two"},
-		"cluster's children":       {short(s.Children(lengthen("C/acme/a")), object), ""},
-		"inbound's children":       {short(s.Children(lengthen("G/web/T/t/I/cart-2")), object), ""},
-		"placed by name and label": {paths(s.ServerClusters(cart)), "C/acme/a C/acme/c C/acme/d"},
-		"placed nowhere":           {paths(s.ServerClusters(get("G/web/T/t/I/cart-2"))), ""},
-		"client":                   {paths(s.ClientClusters(get("G/web/T/t/I/cart/K/front"))), "C/acme/b"},
-		"client of another group":  {paths(s.ClientClusters(get("G/web-1/T/t/I/pay/K/front"))), "C/acme/b"},
-		"no such group":            {paths(s.ClustersOfApp("G/none", "front")), ""},
-		"guests":                   {short(s.CrossGroupClients(lengthen("G/web")), self), "G/web-1/T/t/I/pay/K/front"},
-		"selected by":              {short(s.SelectingByLabel(labels("test"), nil), object), "G/web-1 G/web/T/t/X/one"},
-		"host":                     {s.Host(cart) + " " + s.Host(get("G/web-1/T/t/I/pay")), "cart.shop.mesh.internal pay.example"},
-		"resource namespace":       {s.ResourceNamespace(get("G/web/T/t/X/one")) + " " + s.ResourceNamespace(get("G/web/T/t/X/two")), "shop other"},
-		"ports":                    {cartSpec.AllPorts()[0].Name + " " + cartSpec.AllPorts()[1].Name + " " + cartSpec.AllPorts()[2].Name, "http-80 tcp-9 x"},
-		"TLS":                      {cartSpec.TLSMode() + " " + (&intent.InboundSpec{Management: &intent.Management{TLSType: intent.TLSNone}}).TLSMode(), "MUTUAL NONE"},
-		"cluster name":             {lengthen("C/acme/a").ClusterName() + cart.Path.ClusterName(), "acme/a"},
-		"unknown VIP":              {s.VIP("x").V4.String(), "invalid IP"},
-	} {
-		if diff := cmp.Diff(answer[1], answer[0]); diff != "" {
-			t.Errorf("%s (-want +got):\n%s", question, diff)
-		}
-	}
-	if !cartSpec.IsHTTP() || get("G/web/T/t/I/cart-2").Spec.(*intent.InboundSpec).IsHTTP() {
-		t.Error("IsHTTP is wrong")
-	}
-	for range s.Children(lengthen("G/web")) {
-		break // an iteration may end early
-	}
-}
-
 // TestStoreIDIsSetOnce checks that a store keeps its first id, even across
 // snapshots, and that setting it makes no revision.
 func TestStoreIDIsSetOnce(t *testing.T) {
-	s := mustApply(t, NewSet(), transaction(putOp(lengthen("C/acme/a"), &intent.ClusterSpec{}, nil)))
+	s := mustApply(t, NewSet(), putClusters(NewSet(), "a"))
 	for _, id := range []string{"one", "two"} {
-		next, r, err := s.Apply(Command{Kind: SetStoreID, StoreID: id})
+		next, r, err := s.Apply(&Outcome{StoreID: id}, epoch)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -117,4 +34,59 @@ func TestMalformedPaths(t *testing.T) {
 		}
 		_, _, _, _, _ = p.Group(), p.Inbound(), p.Name(), p.Collection(), p.Segment(9)
 	}
+}
+
+var epoch = time.Date(2026, 1, 2, 3, 4, 5, 678_000_000, time.UTC)
+
+func clusterPath(name string) intent.Path { return intent.ClusterPath("acme", name) }
+
+// putClusters returns the outcome that writes some clusters, without a precondition.
+func putClusters(s *Set, names ...string) *Outcome {
+	tx := s.Begin(epoch)
+	for _, name := range names {
+		tx.Put(&intent.Object{Path: clusterPath(name), Metadata: intent.Metadata{Name: name}, Spec: &intent.ClusterSpec{}})
+	}
+	return tx.Outcome()
+}
+
+func mustApply(t testing.TB, s *Set, o *Outcome) *Set {
+	t.Helper()
+	next, _, err := s.Apply(o, o.At)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return next
+}
+
+func digestOf(t testing.TB, s *Set) string {
+	t.Helper()
+	digest, err := s.Digest(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return digest
+}
+
+// restore encodes a Set and decodes it again, which must not change its digest.
+func restore(t testing.TB, s *Set) *Set {
+	t.Helper()
+	var block []byte
+	var err error
+	for r := range s.Records() {
+		if block, err = r.Append(block); err != nil {
+			t.Fatal(err)
+		}
+	}
+	records, err := DecodeRecords(block)
+	if err != nil {
+		t.Fatal(err)
+	}
+	again, err := FromRecords(withoutErrors(records))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if digestOf(t, again) != digestOf(t, s) {
+		t.Fatal("a snapshot has changed the digest")
+	}
+	return again
 }

@@ -1,4 +1,4 @@
-package state
+package rules
 
 import (
 	"fmt"
@@ -8,6 +8,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // TestDeleteEverything deletes everything that random commands created, in a
@@ -16,14 +17,14 @@ func TestDeleteEverything(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		s := seededSet(rt)
 		for range rapid.IntRange(1, 25).Draw(rt, "commands") {
-			if next, _, err := s.Apply(randomCommand(rt)); err == nil {
+			if next, _, err := randomCommand(rt).apply(rt, s); err == nil {
 				s = next
 			}
 		}
 		for left := allPaths(s); len(left) > 0; left = allPaths(s) {
 			before := s
 			for _, p := range rapid.Permutation(left).Draw(rt, "order") {
-				if next, _, err := s.Apply(Command{Kind: Transact, Ops: []intent.Op{{Method: intent.Delete, Path: p}}}); err == nil {
+				if next, _, err := Apply(s, Command{Kind: Transact, Ops: []intent.Op{{Method: intent.Delete, Path: p}}}); err == nil {
 					s = next
 				}
 			}
@@ -31,18 +32,18 @@ func TestDeleteEverything(t *testing.T) {
 				rt.Fatalf("none of %q can be deleted", left)
 			}
 		}
-		open(s.index).Scan(func(key string, p intent.Path) bool {
+		indexOf(s).Scan(func(key string, p intent.Path) bool {
 			rt.Errorf("the index still has %q for %s", key, p)
 			return true
 		})
-		left := slices.DeleteFunc(open(s.acknowledged).Values(), func(a intent.Acknowledgment) bool { return a.Type == deletionType })
-		if open(s.vips).Len() > 0 || len(left) > 0 {
-			rt.Errorf("%d addresses and %d acknowledgments are left", open(s.vips).Len(), len(left))
+		left := slices.DeleteFunc(slices.Collect(s.Records()), func(r state.Record) bool { return r.Acknowledgment == nil })
+		if vipsOf(s).Len() > 0 || len(left) > 0 {
+			rt.Errorf("%d addresses and %d acknowledgments are left", vipsOf(s).Len(), len(left))
 		}
 	})
 }
 
-func allPaths(s *Set) []intent.Path {
+func allPaths(s *state.Set) []intent.Path {
 	var out []intent.Path
 	for _, k := range intent.Kinds {
 		for o := range s.List(k, "") {
@@ -57,13 +58,13 @@ const inboundAt = intent.Path("/v2/projects/p/composite-apps/c/v1/deployment-int
 // TestChildLimit checks that the number of access points is limited for
 // each client separately.
 func TestChildLimit(t *testing.T) {
-	set, at := NewSet(), inboundAt.Group()
+	set, at := state.NewSet(), inboundAt.Group()
 	put := func(p intent.Path, spec string) error {
 		o, err := intent.DecodeObject(p, []byte(`{"metadata":{"name":"`+p.Name()+`"},"spec":`+spec+`}`))
 		if err != nil {
 			t.Fatal(err)
 		}
-		next, _, err := set.Apply(Command{Kind: Transact, Ops: []intent.Op{{Method: intent.Put, Path: p, Object: o}}})
+		next, _, err := Apply(set, Command{Kind: Transact, Ops: []intent.Op{{Method: intent.Put, Path: p, Object: o}}})
 		set = next
 		return err
 	}

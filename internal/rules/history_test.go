@@ -1,8 +1,7 @@
-package state
+package rules
 
 import (
 	"encoding/json"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -13,6 +12,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // TestAsOfProperties applies random commands, restores among them, and keeps the set of
@@ -21,24 +21,20 @@ import (
 func TestAsOfProperties(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		s := seededSet(rt)
-		sets := map[intent.Revision]*Set{s.Revision(): s}
+		sets := map[intent.Revision]*state.Set{s.Revision(): s}
 		lastGap := s.Revision() // of the last command that may break the history
-		for i := range rapid.IntRange(10, 50).Draw(rt, "commands") {
-			commands := []Command{randomCommand(rt)}
-			if commands[0].Kind == Configure && rapid.IntRange(0, 9).Draw(rt, "configure") != 7 { // rapid prefers small numbers
+		for range rapid.IntRange(10, 50).Draw(rt, "commands") {
+			c := randomCommand(rt)
+			if c.settings != nil && rapid.IntRange(0, 9).Draw(rt, "configure") != 7 { // rapid prefers small numbers
 				continue // settings break the history
 			}
 			if rapid.IntRange(0, 49).Draw(rt, "restore") == 31 {
 				revisions := slices.Sorted(maps.Keys(sets))
-				commands = partsOf(rt, sets[rapid.SampledFrom(revisions).Draw(rt, "backup")].ForBackup(), fmt.Sprint("restore-", i), 2)
+				c = write{Command: restoreOf(rt, sets[rapid.SampledFrom(revisions).Draw(rt, "backup")])}
 			}
-			for _, c := range commands {
-				if next, _, err := s.Apply(c); err == nil {
-					s = next
-				}
-				if c.Kind == Configure || c.Kind == Restore {
-					lastGap = s.Revision()
-				}
+			s, _, _ = c.apply(rt, s)
+			if c.settings != nil {
+				lastGap = s.Revision()
 			}
 			if rapid.IntRange(0, 9).Draw(rt, "restart") == 0 {
 				s = restore(rt, s)
@@ -74,7 +70,7 @@ func TestAsOfProperties(t *testing.T) {
 
 // generated returns as text the inputs of the clusters' configuration: the objects, their
 // index, and the addresses of hosts.
-func generated(t testingT, s *Set) string {
+func generated(t testingT, s *state.Set) string {
 	t.Helper()
 	var b strings.Builder
 	for r := range s.ForBackup().Records() {
@@ -87,8 +83,8 @@ func generated(t testingT, s *Set) string {
 		}
 		fmt.Fprintf(&b, "%s\n", data)
 	}
-	open(s.index).Scan(func(key string, p intent.Path) bool {
-		if !strings.HasPrefix(key, string(ByVIP)+"\x00") {
+	indexOf(s).Scan(func(key string, p intent.Path) bool {
+		if !strings.HasPrefix(key, string(state.ByVIP)+"\x00") {
 			fmt.Fprintf(&b, "%q %s\n", key, p)
 		}
 		return true
@@ -104,12 +100,12 @@ func generated(t testingT, s *Set) string {
 func TestExactSince(t *testing.T) {
 	a, b := intent.ClusterPath("acme", "a"), intent.ClusterPath("acme", "b")
 	generator := intent.Path("/v2/generators/g")
-	put := func(p intent.Path, spec intent.Spec) Command { return transaction(putOp(p, spec, nil)) }
+	put := func(p intent.Path, spec intent.Spec) write { return write{Command: transaction(putOp(p, spec, nil))} }
 	result := &intent.GeneratorResultSpec{Objects: []intent.GeneratedObject{{}}}
-	s := InitialSet()
+	s := state.InitialSet()
 	for _, step := range []struct {
 		name    string
-		command Command
+		command write
 		a, b    string // since when, ! if the cluster was registered there; "" if it does not exist
 	}{
 		{"a cluster", put(a, &intent.ClusterSpec{}), "1!", "1"},
@@ -117,12 +113,12 @@ func TestExactSince(t *testing.T) {
 		{"a generator", put(generator, &intent.GeneratorSpec{Host: "g", Port: 1}), "1!", "2!"},
 		{"its result", put(intent.GeneratorResultPath(generator, a), result), "4", "2!"},
 		{"its result elsewhere", put(intent.GeneratorResultPath(generator, b), result), "4", "5"},
-		{"no result any more", Command{Kind: Transact, Ops: []intent.Op{{Method: intent.Delete, Path: intent.GeneratorResultPath(generator, a)}}}, "6", "5"},
-		{"a deletion", Command{Kind: Transact, Ops: []intent.Op{{Method: intent.Delete, Path: b}}}, "6", ""},
+		{"no result any more", write{Command: transaction(intent.Op{Method: intent.Delete, Path: intent.GeneratorResultPath(generator, a)})}, "6", "5"},
+		{"a deletion", write{Command: transaction(intent.Op{Method: intent.Delete, Path: b})}, "6", ""},
 		{"a new cluster of that name", put(b, &intent.ClusterSpec{}), "6", "8!"},
-		{"other host names", Command{Kind: Configure, Settings: &intent.Settings{HostSuffix: "mesh", VIPv4: s.Settings().VIPv4, VIPv6: s.Settings().VIPv6}}, "9", "9"},
+		{"other host names", write{settings: &intent.Settings{HostSuffix: "mesh", VIPv4: s.Settings().VIPv4, VIPv6: s.Settings().VIPv6}}, "9", "9"},
 	} {
-		next, _, err := s.Apply(step.command)
+		next, _, err := step.command.apply(t, s)
 		if err != nil {
 			t.Fatalf("%s: %v", step.name, err)
 		}
@@ -143,30 +139,21 @@ func TestExactSince(t *testing.T) {
 // TestHistoryIsBounded changes an object of one MiB 70 times.
 func TestHistoryIsBounded(t *testing.T) {
 	cluster, text := intent.ClusterPath("acme", "a"), strings.Repeat("x", 1<<20)
-	s := NewSet()
+	s := state.NewSet()
 	for i := range 70 {
 		op := putOp(cluster, &intent.ClusterSpec{}, nil)
 		op.Object.Metadata.UserData1, op.Object.Metadata.UserData2 = text, fmt.Sprint(i)
 		s = mustApply(t, s, transaction(op))
 	}
-	restored := NewSet()
-	for _, part := range partsOf(t, s, "copy", 3) {
-		restored = mustApply(t, restored, part)
-	}
+	restored := mustRestore(t, newStore("new"), s)
 
-	for name, set := range map[string]*Set{"the store": s, "a restarted node": restore(t, s), "a new store with the backup": restored} {
-		if horizon, oldest := set.HistoryHorizon(), set.oldestFirst()[0].Revision; horizon != 7 || oldest != 8 {
+	for name, set := range map[string]*state.Set{"the store": s, "a restarted node": restore(t, s), "a new store with the backup": restored} {
+		if horizon, oldest := set.HistoryHorizon(), oldestFirst(set)[0].Revision; horizon != 7 || oldest != 8 {
 			t.Errorf("%s has the horizon %d and entries from revision %d on, want 7 and 8", name, horizon, oldest)
 		}
 	}
 	since, _ := s.ExactSince(cluster)
 	if earlier, _ := s.AsOf(since); since != 8 || earlier.Get(cluster).Revision() != since {
 		t.Errorf("the history is exact since revision %d, at which it has version %d", since, earlier.Get(cluster).Revision())
-	}
-
-	stale := transaction(putOp(cluster, &intent.ClusterSpec{Network: "n"}, nil))
-	stale.Basis = new(intent.Revision(6))
-	if _, _, err := s.Apply(stale); !errors.Is(err, ErrOutdated) {
-		t.Errorf("a write that was checked before the horizon gets %v, want %v", err, ErrOutdated)
 	}
 }

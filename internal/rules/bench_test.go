@@ -1,4 +1,4 @@
-package state
+package rules
 
 import (
 	"fmt"
@@ -9,20 +9,17 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/metricstest"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // fleet returns a set of about n intents: groups of a hundred services, each
 // with a client and an access point, on ten clusters.
-func fleet(b *testing.B, n int) *Set {
+func fleet(b *testing.B, n int) *state.Set {
 	b.Helper()
-	s, at := NewSet(), time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
+	s, at := state.NewSet(), time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 	var ops []intent.Op
 	flush := func() {
-		entry, err := Command{Kind: Transact, At: at, Ops: ops}.Encode(NewestFormat)
-		if err != nil {
-			b.Fatal(err)
-		}
-		s, ops = mustApply(b, s, decodeCommand(b, entry)), nil // through the log, as objects come to be in memory
+		s, ops = mustApply(b, s, Command{Kind: Transact, At: at, Ops: ops}), nil // through the log, as objects come to be in memory
 	}
 	add := func(p intent.Path, spec intent.Spec, labels map[string]string) {
 		op := putOp(p, spec, labels)
@@ -93,7 +90,7 @@ func BenchmarkApply(b *testing.B) {
 				set, i := s, 0
 				for b.Loop() {
 					o := &intent.Object{Path: bench.path, Metadata: intent.Metadata{Name: bench.path.Name(), Description: fmt.Sprint(i)}, Spec: bench.spec}
-					next, _, err := set.Apply(Command{Kind: Transact, Ops: []intent.Op{{Method: intent.Put, Path: bench.path, Object: o}}})
+					next, _, err := Apply(set, Command{Kind: Transact, Ops: []intent.Op{{Method: intent.Put, Path: bench.path, Object: o}}})
 					if err != nil {
 						b.Fatal(err)
 					}
@@ -111,13 +108,13 @@ func BenchmarkApplyIdentified(b *testing.B) {
 	p := intent.Path(testGroup + "group-0/traffic-group-intents/t/inbound-intents/service-1")
 	apply := func() {
 		o := &intent.Object{Path: p, Metadata: intent.Metadata{Name: p.Name(), Description: fmt.Sprint(i)}, Spec: benchInbound(1)}
-		next, _, err := set.Apply(Command{Kind: Transact, ID: fmt.Sprint("key-", i), Digest: "d", Ops: []intent.Op{{Method: intent.Put, Path: p, Object: o}}})
+		next, _, err := Apply(set, Command{Kind: Transact, ID: fmt.Sprint("key-", i), Digest: "d", Ops: []intent.Op{{Method: intent.Put, Path: p, Object: o}}})
 		if err != nil {
 			b.Fatal(err)
 		}
 		set, i = next, i+1
 	}
-	for range MaxIdempotencyKeys {
+	for range state.MaxIdempotencyKeys {
 		apply()
 	}
 	b.ReportAllocs()
@@ -131,12 +128,15 @@ func BenchmarkFromRecords(b *testing.B) {
 	for _, n := range benchSizes {
 		b.Run(fmt.Sprintf("intents=%d", n), func(b *testing.B) {
 			records := slices.Collect(fleet(b, n).Records())
-			var set *Set
+			all := func(yield func(state.Record, error) bool) {
+				_ = slices.ContainsFunc(records, func(r state.Record) bool { return !yield(r, nil) })
+			}
+			var set *state.Set
 			before := metricstest.HeapSize()
 			for b.Loop() {
 				set = nil // so that one Set is held at a time
 				var err error
-				if set, err = FromRecords(withoutErrors(records)); err != nil {
+				if set, err = state.FromRecords(all); err != nil {
 					b.Fatal(err)
 				}
 			}

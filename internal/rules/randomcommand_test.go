@@ -1,7 +1,6 @@
-package state
+package rules
 
 import (
-	"slices"
 	"testing"
 	"time"
 
@@ -9,6 +8,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/routing"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // The names that random commands use. They are few, so that commands often concern the
@@ -166,14 +166,13 @@ func randomState(t *rapid.T, p intent.Path) *intent.ObjectState {
 	s := &intent.ObjectState{CreatedAt: time.Unix(rapid.Int64Range(0, 9).Draw(t, "created"), 0)}
 	if p.Kind() == intent.KindInbound {
 		n := uint32(rapid.IntRange(1, 3).Draw(t, "address"))
-		settings := intent.DefaultSettings()
-		s.VirtualAddresses = &intent.VIP{V4: addrAt(settings.VIPv4, n), V6: addrAt(settings.VIPv6, n)}
+		s.VirtualAddresses = new(state.NewSet().VIPAt(n))
 	}
 	return s
 }
 
-func randomCommand(t *rapid.T) Command {
-	c := Command{Kind: Transact, At: time.Unix(rapid.Int64Range(0, 100).Draw(t, "at"), 0), By: rapid.SampledFrom([]string{"", "ann"}).Draw(t, "by")}
+func randomCommand(t *rapid.T) write {
+	c := write{Command: Command{Kind: Transact, At: time.Unix(rapid.Int64Range(0, 100).Draw(t, "at"), 0), By: rapid.SampledFrom([]string{"", "ann"}).Draw(t, "by")}}
 	switch rapid.IntRange(0, 19).Draw(t, "command") {
 	case 0:
 		settings := intent.DefaultSettings()
@@ -181,7 +180,7 @@ func randomCommand(t *rapid.T) Command {
 		if rapid.Bool().Draw(t, "narrow") {
 			settings.VIPv4 = smallRange
 		}
-		c.Kind, c.Settings = Configure, &settings
+		c.settings = &settings
 		return c
 	case 1:
 		c.Kind = Acknowledge
@@ -204,25 +203,6 @@ func randomCommand(t *rapid.T) Command {
 	return c
 }
 
-// partsOf returns the commands, at most n, that restore a backup.
-func partsOf(t testingT, backup *Set, id string, n int) []Command {
-	t.Helper()
-	var records []Record
-	for r, err := range decoded(backup.Records()) {
-		if err != nil {
-			t.Fatal(err)
-		}
-		records = append(records, r)
-	}
-	var parts []Command
-	for some := range slices.Chunk(records, len(records)/n+1) {
-		parts = append(parts, Command{Kind: Restore, At: time.Unix(50, 0), Part: &RestorePart{Restore: id, Number: len(parts), Records: some}})
-	}
-	last := &parts[len(parts)-1]
-	last.ID, last.Part.Last = id, true
-	return parts
-}
-
 func randomLease(t *rapid.T) *intent.Lease {
 	return &intent.Lease{Name: rapid.SampledFrom(someNames).Draw(t, "lease"), Token: intent.Revision(rapid.IntRange(0, 9).Draw(t, "token"))}
 }
@@ -233,7 +213,7 @@ func TestRandomCommandsAreAccepted(t *testing.T) {
 	const count = 200
 	s, accepted := seededSet(t), 0
 	for seed := range count {
-		if next, _, err := s.Apply(rapid.Custom(randomCommand).Example(seed)); err == nil {
+		if next, _, err := rapid.Custom(randomCommand).Example(seed).apply(t, s); err == nil {
 			s = next
 			accepted++
 		}

@@ -1,4 +1,4 @@
-package state
+package rules
 
 import (
 	"cmp"
@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/golden"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
@@ -24,7 +25,7 @@ import (
 //	DELETE PATH [if=VERSION]… [cascade] [id=KEY]
 //	TXN [id=KEY]                                          operations, one a line, up to END
 //	TRY COMMAND        shows the result and the lost conflicts, and undoes the command
-//	CONFIGURE [id=KEY] SETTINGS
+//	CONFIGURE SETTINGS
 //	ACKNOWLEDGE PATH TYPE VERSION REVISION
 //	AT TIME            the proposer's clock; it goes on by a second with each command
 //	BY NAME            the author of all commands that follow
@@ -34,7 +35,7 @@ import (
 //	RELY LEASE TOKEN   the lease that all writes that follow depend on; without arguments: none
 //	RESTORE            encodes the set and decodes it again
 //	BACKUP [STORE]     makes a backup, as if of the store with this id
-//	PART N             restores one part of the last backup; PARTS restores all of them
+//	RESTORE-BACKUP     restores the last backup
 //	ACCEPT CLUSTER     accepts the timeline for it
 //	LIST, VIPS, AGENT CLUSTER, OWNERS CLUSTER (of its objects from generators), CALLERS PATH, ACKNOWLEDGED PATH, CLUSTER-OF NAME, LEASES, EDITS, HISTORY PATH, VERSION PATH RESOURCEVERSION
 //
@@ -42,7 +43,7 @@ import (
 func TestApply(t *testing.T) {
 	eachFile(t, "testdata/apply/*.txt", func(t *testing.T, file string) {
 		data := testfile.Read(t, file)
-		s := &scenario{t: t, set: NewSet(), at: time.Date(2026, 1, 1, 10, 0, 0, 0, time.UTC)}
+		s := &scenario{t: t, set: state.NewSet(), at: time.Date(2026, 1, 1, 10, 0, 0, 0, time.UTC)}
 		var out strings.Builder
 		for line := range strings.Lines(data) {
 			if strings.HasPrefix(line, "\t") {
@@ -57,17 +58,16 @@ func TestApply(t *testing.T) {
 
 type scenario struct {
 	t   *testing.T
-	set *Set
+	set *state.Set
 	at  time.Time
 	by  string
 
-	authorization *Authorization // of all writes
+	authorization *state.Authorization // of all writes
 
 	on  *intent.Lease // that writes rely on
 	Txn *Command      // being read
 
-	backups int
-	parts   []Command // of the last backup
+	backup *state.Set
 }
 
 // line runs one line and returns its result.
@@ -117,13 +117,9 @@ func (s *scenario) line(line string) string {
 	case "ACCEPT":
 		return s.apply(Command{Kind: Transact, Ops: []intent.Op{s.set.Accept(lengthen(rest), s.at)}})
 	case "CONFIGURE":
-		c := Command{Kind: Configure, Settings: &intent.Settings{}}
-		if id, body, ok := strings.Cut(rest, " {"); ok {
-			c.ID, rest = strings.TrimPrefix(id, "id="), "{"+body
-		}
-		*c.Settings = s.set.Settings()
-		s.must(yaml.Unmarshal([]byte(rest), c.Settings))
-		return s.apply(c)
+		settings := s.set.Settings()
+		s.must(yaml.Unmarshal([]byte(rest), &settings))
+		return s.write(write{settings: &settings})
 	case "ACKNOWLEDGE":
 		f := strings.Fields(rest)
 		rev, err := strconv.ParseUint(f[3], 10, 64)
@@ -133,21 +129,13 @@ func (s *scenario) line(line string) string {
 		s.set = restore(s.t, s.set)
 		return ""
 	case "BACKUP":
-		backup := *s.set.ForBackup()
-		backup.storeID = rest
-		s.backups++
-		s.parts = partsOf(s.t, &backup, fmt.Sprint("restore-", s.backups), 2)
-		return ""
-	case "PART":
-		n, err := strconv.Atoi(rest)
-		s.must(err)
-		return s.apply(s.parts[n])
-	case "PARTS":
-		said := ""
-		for _, c := range s.parts {
-			said = s.apply(c)
+		s.backup = s.set
+		if rest != "" {
+			s.backup = inAnotherStore(s.t, s.set, rest)
 		}
-		return said
+		return ""
+	case "RESTORE-BACKUP":
+		return s.apply(restoreOf(s.t, s.backup))
 	}
 	return s.ask(word, rest)
 }
@@ -165,7 +153,7 @@ func (s *scenario) lostConflicts() (out string) {
 }
 
 // requirement parses the arguments of REQUIRE. It returns nil if there are none.
-func requirement(fields []string) *Authorization {
+func requirement(fields []string) *state.Authorization {
 	if len(fields) == 0 {
 		return nil
 	}
@@ -181,7 +169,7 @@ func requirement(fields []string) *Authorization {
 			q.Cluster = cluster
 		}
 	}
-	return &Authorization{Groups: []string{"ops"}, Required: []intent.RoleRequirement{q}}
+	return &state.Authorization{Groups: []string{"ops"}, Required: []intent.RoleRequirement{q}}
 }
 
 // lease parses a command about a lease.
@@ -254,21 +242,19 @@ func (s *scenario) must(err error) {
 	}
 }
 
-// apply encodes a command, decodes it and applies it to the set. It checks the
+func (s *scenario) apply(c Command) string { return s.write(write{Command: c}) }
+
+// write applies a write to the set. It checks the
 // invariants of the new set, and that the old one has not changed.
-func (s *scenario) apply(c Command) string {
+func (s *scenario) write(c write) string {
 	s.t.Helper()
 	c.At, c.By, c.Authorization = s.at, s.by, s.authorization
 	if c.Kind == Transact {
 		c.Lease = s.on
 	}
 	s.at = s.at.Add(time.Second)
-	entry, err := c.Encode(NewestFormat)
-	s.must(err)
-	c, err = DecodeCommand(entry, NewestFormat)
-	s.must(err)
 	before := dump(s.t, s.set)
-	next, r, err := s.set.Apply(c)
+	next, r, err := c.apply(s.t, s.set)
 	if after := dump(s.t, s.set); before != after {
 		s.t.Fatalf("the base set was changed:\n%s\nis now\n%s", before, after)
 	}
@@ -334,7 +320,7 @@ func (s *scenario) ask(word, rest string) string {
 			}
 		}
 	case "VIPS":
-		open(s.set.vips).Scan(func(host string, vip intent.VIP) bool {
+		vipsOf(s.set).Scan(func(host string, vip intent.VIP) bool {
 			fmt.Fprintf(&b, "\t%s %s %s\n", host, vip.V4, vip.V6)
 			return true
 		})

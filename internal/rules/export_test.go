@@ -1,4 +1,4 @@
-package state
+package rules
 
 import (
 	"net/netip"
@@ -10,6 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // TestObjectsWithStateInAnotherStore writes the objects of a random store with their states to
@@ -18,7 +19,7 @@ func TestObjectsWithStateInAnotherStore(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		from := seededSet(rt)
 		for range rapid.IntRange(1, 25).Draw(rt, "commands") {
-			next, _, _ := from.Apply(randomCommand(rt))
+			next, _, _ := randomCommand(rt).apply(rt, from)
 			// A new store rejects what a write of a cluster may leave behind.
 			needsCleanup := func(o *intent.Object) bool { return len(next.Conflicts(o))+len(next.MissingClusters(o)) > 0 }
 			if !slices.ContainsFunc(slices.Collect(next.Exported()), needsCleanup) {
@@ -26,9 +27,12 @@ func TestObjectsWithStateInAnotherStore(t *testing.T) {
 			}
 		}
 		settings := from.Settings()
-		to := mustApply(rt, NewSet(), Command{Kind: Configure, Settings: &settings})
+		to, _, err := write{settings: &settings}.apply(rt, state.NewSet())
+		if err != nil {
+			rt.Fatal(err)
+		}
 		var ops []intent.Op
-		states := func(s *Set) map[intent.Path]*intent.ObjectState {
+		states := func(s *state.Set) map[intent.Path]*intent.ObjectState {
 			out := map[intent.Path]*intent.ObjectState{}
 			for _, p := range allPaths(s) {
 				out[p] = s.StateOf(s.Get(p))
@@ -37,11 +41,11 @@ func TestObjectsWithStateInAnotherStore(t *testing.T) {
 		}
 		for _, k := range intent.Kinds {
 			for o := range from.List(k, "") {
-				state := from.StateOf(o)
-				if err := state.Validate(o.Path); err != nil {
+				saved := from.StateOf(o)
+				if err := saved.Validate(o.Path); err != nil {
 					rt.Fatalf("the state of %s: %v", o.Path, err)
 				}
-				ops = append(ops, intent.Op{Method: intent.Put, Path: o.Path, Object: o, State: state})
+				ops = append(ops, intent.Op{Method: intent.Put, Path: o.Path, Object: o, State: saved})
 			}
 		}
 		to = mustApply(rt, to, transaction(ops...))

@@ -1,4 +1,4 @@
-package state
+package rules
 
 import (
 	"errors"
@@ -7,14 +7,15 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // TestLeasesAreLimited acquires the maximum of leases. The next one has to wait
 // until one expires.
 func TestLeasesAreLimited(t *testing.T) {
-	s := NewSet()
+	s := state.NewSet()
 	acquire := func(i int, at int64) error {
-		next, _, err := s.Apply(Command{Kind: Acquire, At: time.Unix(at, 0), Lease: &intent.Lease{Name: fmt.Sprint("l", i), Holder: "ann", Duration: fmt.Sprint(10+i, "s")}})
+		next, _, err := Apply(s, Command{Kind: Acquire, At: time.Unix(at, 0), Lease: &intent.Lease{Name: fmt.Sprint("l", i), Holder: "ann", Duration: fmt.Sprint(10+i, "s")}})
 		s = next
 		return err
 	}
@@ -30,7 +31,7 @@ func TestLeasesAreLimited(t *testing.T) {
 	if err := acquire(maxLeases, 12); err != nil {
 		t.Errorf("after three leases have expired: %v", err)
 	}
-	if n := open(s.leases).Len(); n != maxLeases-2 {
+	if n := s.LeaseCount(); n != maxLeases-2 {
 		t.Errorf("%d leases, want %d", n, maxLeases-2)
 	}
 }

@@ -1,4 +1,4 @@
-package state
+package rules
 
 import (
 	"fmt"
@@ -11,6 +11,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 var smallRange = netip.MustParsePrefix("10.9.0.0/30")
@@ -18,27 +19,23 @@ var smallRange = netip.MustParsePrefix("10.9.0.0/30")
 // TestApplyProperties applies random commands to two sets, one of which is
 // sometimes encoded and decoded again. The two must stay equal and keep their
 // invariants, and no set may change after it was made. Sometimes the commands
-// restore an earlier set, part by part.
+// restore an earlier set.
 func TestApplyProperties(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		one, two := seededSet(rt), seededSet(rt)
 
-		apply := func(c Command) error {
-			entry, err := c.Encode(NewestFormat)
-			if err != nil {
-				rt.Fatal(err)
-			}
+		apply := func(c write) error {
 			if rapid.IntRange(0, 4).Draw(rt, "restart") == 0 {
 				two = restore(rt, two)
 			}
 			before := dump(rt, one)
-			next, r, err := one.Apply(decodeCommand(rt, entry))
+			next, r, err := c.apply(rt, one)
 			if diff := cmp.Diff(before, dump(rt, one)); diff != "" {
 				rt.Fatalf("the base changed (-before +after):\n%s", diff)
 			}
-			checkResult(rt, one, next, c, r, err)
+			checkResult(rt, one, next, c.Command, r, err)
 			checkInvariants(rt, next)
-			other, otherResult, otherErr := two.Apply(decodeCommand(rt, entry))
+			other, otherResult, otherErr := c.apply(rt, two)
 			if got, want := outcome(otherResult, otherErr), outcome(r, err); got != want {
 				rt.Fatalf("the results differ:\n%s\nand\n%s", want, got)
 			}
@@ -48,35 +45,30 @@ func TestApplyProperties(t *testing.T) {
 			}
 			return err
 		}
-		backup, parts := one, []Command{}
-		for i := range rapid.IntRange(1, 25).Draw(rt, "commands") {
+		backup := one
+		for range rapid.IntRange(1, 25).Draw(rt, "commands") {
 			c := randomCommand(rt)
 			switch rapid.IntRange(0, 9).Draw(rt, "backup") {
 			case 0:
 				backup = one
 			case 1:
-				parts = partsOf(rt, backup.ForBackup(), fmt.Sprint("restore-", i), 4)
-			case 2, 3, 4, 5:
-				if len(parts) > 0 {
-					c, parts = parts[0], parts[1:]
-				}
+				c = write{Command: restoreOf(rt, backup)}
+			case 2:
+				backup = inAnotherStore(rt, one, "other")
 			}
 			_ = apply(c) // A random command may be refused.
 		}
 		if backup.Settings() != one.Settings() { // A store refuses such a backup.
 			backup = one
 		}
-		// The random restores seldom reach their last part, so each run ends with a whole one.
-		for _, c := range partsOf(rt, backup.ForBackup(), "last-restore", 4) {
-			if err := apply(c); err != nil {
-				rt.Fatalf("part %d of the restore: %v", c.Part.Number, err)
-			}
+		if err := apply(write{Command: restoreOf(rt, backup)}); err != nil {
+			rt.Fatalf("the last restore: %v", err)
 		}
 	})
 }
 
 // checkResult checks that the result of Apply lists the changes of the command.
-func checkResult(t *rapid.T, base, next *Set, c Command, r Result, err error) {
+func checkResult(t *rapid.T, base, next *state.Set, c Command, r Result, err error) {
 	switch {
 	case err != nil:
 		if next != base || r.Revision != base.Revision() || len(r.Changes) > 0 {
@@ -93,7 +85,7 @@ func checkResult(t *rapid.T, base, next *Set, c Command, r Result, err error) {
 	if c.Kind == Acquire {
 		was, held := base.Lease(c.Lease.Name)
 		mutates = c.Lease.Token == 0
-		if mutates && held && next.at.Before(was.ExpiresAt) {
+		if mutates && held && next.Time().Before(was.ExpiresAt) {
 			t.Fatalf("a lease is granted to %+v while %+v is valid", r.Lease, was)
 		}
 	} else if c.Lease != nil && c.Lease.Token != 0 {
@@ -105,11 +97,11 @@ func checkResult(t *rapid.T, base, next *Set, c Command, r Result, err error) {
 	if mutates {
 		want++
 	}
-	if c.Part != nil && c.Part.Last && next.Timeline().ID != base.Timeline().ID {
+	if c.Kind == Restore && next.Timeline().ID != base.Timeline().ID {
 		want = next.Revision() // grows by RevisionGap when the backup is from another store
 	}
-	if next.Revision() != want || r.Revision != want || next.at.Before(base.at) {
-		t.Fatalf("revision %d after %d, %d changes; time %s after %s", next.Revision(), base.Revision(), len(r.Changes), next.at, base.at)
+	if next.Revision() != want || r.Revision != want || next.Time().Before(base.Time()) {
+		t.Fatalf("revision %d after %d, %d changes; time %s after %s", next.Revision(), base.Revision(), len(r.Changes), next.Time(), base.Time())
 	}
 	seen := map[intent.Path]bool{}
 	for _, ch := range r.Changes {
@@ -125,31 +117,22 @@ func checkResult(t *rapid.T, base, next *Set, c Command, r Result, err error) {
 			}
 		}
 	}
-	entries := next.oldestFirst()
+	entries := oldestFirst(next)
 	for i, e := range entries[len(entries)-len(r.Changes):] {
 		if ch := r.Changes[i]; e.Path != ch.Path || e.Before != ch.Old || e.By != c.By || e.Revision != next.Revision() {
 			t.Fatalf("the history has %+v for the change %+v", e, ch)
 		}
 	}
-	if len(entries) != len(base.oldestFirst())+len(r.Changes) {
-		t.Fatalf("%d changes made %d entries of %d", len(r.Changes), len(entries), len(base.oldestFirst()))
+	if len(entries) != len(oldestFirst(base))+len(r.Changes) {
+		t.Fatalf("%d changes made %d entries of %d", len(r.Changes), len(entries), len(oldestFirst(base)))
 	}
 	if len(r.Effects) != len(c.Ops) || len(r.Objects) != len(c.Ops) {
 		t.Fatalf("%d operations, %d effects, %d objects", len(c.Ops), len(r.Effects), len(r.Objects))
 	}
 }
 
-func decodeCommand(t testingT, entry []byte) Command {
-	t.Helper()
-	c, err := DecodeCommand(entry, NewestFormat)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return c
-}
-
 // seededSet returns a set with the clusters and groups that the random commands refer to.
-func seededSet(t testingT) *Set {
+func seededSet(t testingT) *state.Set {
 	t.Helper()
 	var ops []intent.Op
 	for _, c := range someClusters {
@@ -158,7 +141,7 @@ func seededSet(t testingT) *Set {
 	for _, g := range someGroups {
 		ops = append(ops, putOp(lengthen("G/"+g), &intent.GroupSpec{Namespace: "x"}, nil), putOp(lengthen("G/"+g+"/T/t"), &intent.TrafficGroupSpec{}, nil))
 	}
-	return mustApply(t, NewSet(), transaction(ops...))
+	return mustApply(t, state.NewSet(), transaction(ops...))
 }
 
 // TestConcurrentApply builds on a chain of sets as the log does, while previews
@@ -170,7 +153,7 @@ func TestConcurrentApply(t *testing.T) {
 		return Command{Kind: Transact, ID: name, Ops: []intent.Op{putOp(lengthen("G/web/T/t/I/"+name), spec, nil)}}
 	}
 	var wg sync.WaitGroup
-	sets := []*Set{s}
+	sets := []*state.Set{s}
 	for i := range 50 {
 		next := mustApply(t, s, inbound(fmt.Sprint("in-", i)))
 		sets = append(sets, next) // shares its inbounds with the one after it
@@ -181,7 +164,7 @@ func TestConcurrentApply(t *testing.T) {
 			for preview := range 2 {
 				wg.Go(func() {
 					for name := range []string{"p", "q"} {
-						next, _, err := old.Apply(inbound(fmt.Sprintf("preview-%d-%d", preview, name)))
+						next, _, err := Apply(old, inbound(fmt.Sprintf("preview-%d-%d", preview, name)))
 						if err != nil || next.Len(intent.KindInbound) != count+1 {
 							t.Errorf("preview: %d inbounds, %v", next.Len(intent.KindInbound), err)
 						}

@@ -1,20 +1,21 @@
-package state
+package rules
 
 import (
 	"fmt"
 	"testing"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // TestIdempotencyKeysAreLimited uses more idempotency keys than the store remembers,
 // and restarts it in between.
 func TestIdempotencyKeysAreLimited(t *testing.T) {
-	s := NewSet()
+	s := state.NewSet()
 	p := intent.ClusterPath("acme", "a")
 	put := func(i int) Result {
 		t.Helper()
-		next, r, err := s.Apply(Command{Kind: Transact, ID: fmt.Sprint("key-", i), Ops: []intent.Op{putOp(p, &intent.ClusterSpec{Network: fmt.Sprint("n", i)}, nil)}})
+		next, r, err := Apply(s, Command{Kind: Transact, ID: fmt.Sprint("key-", i), Ops: []intent.Op{putOp(p, &intent.ClusterSpec{Network: fmt.Sprint("n", i)}, nil)}})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -23,20 +24,20 @@ func TestIdempotencyKeysAreLimited(t *testing.T) {
 	}
 	other := Command{Kind: Transact, ID: "key-5", Tenant: intent.ProjectPath("p")}
 	s = mustApply(t, s, other)
-	for i := range MaxIdempotencyKeys + 5 {
+	for i := range state.MaxIdempotencyKeys + 5 {
 		put(i)
-		if i == MaxIdempotencyKeys/2 || i == MaxIdempotencyKeys {
+		if i == state.MaxIdempotencyKeys/2 || i == state.MaxIdempotencyKeys {
 			s = restore(t, s)
 		}
 	}
 	checkInvariants(t, s)
-	if _, r, err := s.Apply(other); err != nil || !r.Repeated {
+	if _, r, err := Apply(s, other); err != nil || !r.Repeated {
 		t.Errorf("the key of another tenant: %+v, %v", r, err)
 	}
 	if r := put(5); !r.Repeated || r.Revision != 6 {
 		t.Errorf("the oldest remembered key: %+v", r)
 	}
-	if r := put(4); r.Repeated || r.Revision != MaxIdempotencyKeys+6 {
+	if r := put(4); r.Repeated || r.Revision != state.MaxIdempotencyKeys+6 {
 		t.Errorf("a key that was dropped: %+v", r)
 	}
 	if r := put(5); r.Repeated {

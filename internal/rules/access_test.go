@@ -1,10 +1,11 @@
-package state
+package rules
 
 import (
 	"testing"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // TestListedAccess removes a client's last ALLOW access point in each kind of transaction. The client
@@ -15,8 +16,7 @@ func TestListedAccess(t *testing.T) {
 	allow := func(name string) intent.Op {
 		return putOp(lengthen(inbound+"/K/front/A/"+name), &intent.AccessPointSpec{Action: intent.Allow, URL: []string{"/" + name}}, nil)
 	}
-	settings := intent.DefaultSettings()
-	unlimited := mustApply(t, mustApply(t, NewSet(), Command{Kind: Configure, Settings: &settings}), transaction(
+	unlimited := mustApply(t, state.NewSet(), transaction(
 		putOp(lengthen("G/web"), &intent.GroupSpec{Namespace: "shop"}, nil),
 		putOp(lengthen("G/web/T/t"), &intent.TrafficGroupSpec{}, nil),
 		putOp(lengthen(inbound), &intent.InboundSpec{App: "cart", AppLabel: "app=cart", ServiceName: "cart", Port: 80, Protocol: "HTTP"}, nil),
@@ -31,13 +31,13 @@ func TestListedAccess(t *testing.T) {
 		"deletion":    {[]intent.Op{remove}, intent.AccessListed},
 		"replacement": {[]intent.Op{remove, allow("list")}, ""},
 		"prune":       {[]intent.Op{client, remove}, ""},
-		"restore":     {limited.OpsToRestore(unlimited, lengthen("G/web")), ""},
+		"restore":     {OpsToRestore(limited, unlimited, lengthen("G/web")), ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			rollout := transaction(c.ops...)
 			rollout.Rollout = &RolloutPlan{Steps: []waves.Step{{Clusters: []string{"acme/a"}}}}
 			started := mustApply(t, limited, rollout)
-			for how, set := range map[string]*Set{"at once": mustApply(t, limited, transaction(c.ops...)), "in a rollout": started.WithRollout(started.ActiveRollouts()[0])} {
+			for how, set := range map[string]*state.Set{"at once": mustApply(t, limited, transaction(c.ops...)), "in a rollout": started.WithRollout(started.ActiveRollouts()[0])} {
 				if got := set.Get(client.Path).Spec.(*intent.ClientSpec).Access; got != c.want || set.Get(remove.Path) != nil {
 					t.Errorf("%s, the client has the access %q, want %q; the access point is %v", how, got, c.want, set.Get(remove.Path))
 				}

@@ -1,19 +1,22 @@
-package state
+package rules
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"iter"
+	"reflect"
 	"slices"
 	"strings"
 
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // dump returns the content of a set as text: its records, then its index and usage.
-func dump(t testingT, s *Set) string {
+func dump(t testingT, s *state.Set) string {
 	t.Helper()
 	var b strings.Builder
 	for r := range s.Records() {
@@ -24,20 +27,20 @@ func dump(t testingT, s *Set) string {
 		b.Write(data)
 		b.WriteByte('\n')
 	}
-	open(s.index).Scan(func(key string, p intent.Path) bool {
+	indexOf(s).Scan(func(key string, p intent.Path) bool {
 		fmt.Fprintf(&b, "%q %s\n", key, p)
 		return true
 	})
-	for project, used := range open(s.usage).Scan {
+	for project, used := range treeOf[intent.Path, state.Usage](s, "usage").Scan {
 		fmt.Fprintln(&b, project, used)
 	}
 	return b.String()
 }
 
 // restore encodes a set and decodes it again.
-func restore(t testingT, s *Set) *Set {
+func restore(t testingT, s *state.Set) *state.Set {
 	t.Helper()
-	again, err := FromRecords(decoded(s.Records()))
+	again, err := state.FromRecords(decoded(s.Records()))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -45,13 +48,13 @@ func restore(t testingT, s *Set) *Set {
 }
 
 // decoded encodes records and yields them decoded again.
-func decoded(records iter.Seq[Record]) iter.Seq2[Record, error] {
-	return func(yield func(Record, error) bool) {
+func decoded(records iter.Seq[state.Record]) iter.Seq2[state.Record, error] {
+	return func(yield func(state.Record, error) bool) {
 		for r := range records {
-			again := make([]Record, 1)
+			again := make([]state.Record, 1)
 			data, err := r.Append(nil)
 			if err == nil {
-				again, err = DecodeRecords(data)
+				again, err = state.DecodeRecords(data)
 			}
 			if !yield(again[0], err) {
 				return
@@ -64,10 +67,14 @@ func decoded(records iter.Seq[Record]) iter.Seq2[Record, error] {
 // objects, its records restore all of it, every object has its parent, exactly the
 // hosts in use have virtual addresses, no two hosts share one, and services accept
 // the tokens of the users in their access points.
-func checkInvariants(t testingT, s *Set) {
+func checkInvariants(t testingT, s *state.Set) {
 	t.Helper()
-	if diff := cmp.Diff(dump(t, s), dump(t, restore(t, s))); diff != "" {
+	restored := restore(t, s)
+	if diff := cmp.Diff(dump(t, s), dump(t, restored)); diff != "" {
 		t.Fatalf("the set differs from the one that its records restore (-set +restored):\n%s", diff)
+	}
+	if got, want := digestOf(t, restored), digestOf(t, s); got != want {
+		t.Fatalf("the digest is %s, and %s after a restart", want, got)
 	}
 	checkExternals(t, s)
 	checkSelections(t, s)
@@ -81,7 +88,7 @@ func checkInvariants(t testingT, s *Set) {
 				t.Fatalf("%s has revision %d, the set is at %d", o.Path, o.Revision(), s.Revision())
 			}
 			for _, c := range s.Conflicts(o) {
-				isReverse := func(theirs Conflict) bool { return theirs.Other == o.Path && theirs.IsLost != c.IsLost }
+				isReverse := func(theirs state.Conflict) bool { return theirs.Other == o.Path && theirs.IsLost != c.IsLost }
 				if c.Other != "" && !slices.ContainsFunc(s.Conflicts(s.Get(c.Other)), isReverse) {
 					t.Fatalf("%s conflicts with %s, which has no such conflict with the opposite outcome", o.Path, c.Other)
 				}
@@ -113,7 +120,7 @@ func checkInvariants(t testingT, s *Set) {
 		}
 	}
 	owners := map[string]string{}
-	open(s.vips).Scan(func(host string, vip intent.VIP) bool {
+	vipsOf(s).Scan(func(host string, vip intent.VIP) bool {
 		if hosts[host] == "" {
 			t.Fatalf("%s has an address, but no intent that needs it", host)
 		}
@@ -128,15 +135,16 @@ func checkInvariants(t testingT, s *Set) {
 	if len(owners) != 2*len(hosts) {
 		t.Fatalf("%d addresses for %d hosts", len(owners), len(hosts))
 	}
-	if open(s.byID).Len() != open(s.bySeq).Len() {
-		t.Fatalf("%d remembered commands, %d in their order", open(s.byID).Len(), open(s.bySeq).Len())
+	byID, bySeq := privateTree(s, "byID").(interface{ Len() int }), treeOf[string, string](s, "bySeq")
+	if byID.Len() != bySeq.Len() {
+		t.Fatalf("%d receipts, %d in their order", byID.Len(), bySeq.Len())
 	}
 }
 
 // checkRuleInvariants checks that the objects which a routing rule names exist, that
 // the rule suits its service, and that no other rule of the service has the same
 // matches and priority.
-func checkRuleInvariants(t testingT, s *Set, p intent.Path, r *intent.RoutingRuleSpec) {
+func checkRuleInvariants(t testingT, s *state.Set, p intent.Path, r *intent.RoutingRuleSpec) {
 	t.Helper()
 	names := []intent.Path{}
 	for _, m := range r.Match {
@@ -165,13 +173,13 @@ func checkRuleInvariants(t testingT, s *Set, p intent.Path, r *intent.RoutingRul
 
 // checkExternals checks that no two inbounds use the same name and path, or port, of a cluster's
 // ingress gateways.
-func checkExternals(t testingT, s *Set) {
+func checkExternals(t testingT, s *state.Set) {
 	t.Helper()
 	claims := map[string]intent.Path{}
 	for in := range s.List(intent.KindInbound, "") {
 		exposures, _ := in.Spec.(*intent.InboundSpec).Exposures()
 		for _, c := range s.ServerClusters(in) {
-			if s.IsLeftOut(in, ExposurePart, c) {
+			if s.IsLeftOut(in, state.ExposurePart, c) {
 				continue
 			}
 			for _, e := range exposures {
@@ -204,11 +212,68 @@ type testingT interface {
 }
 
 // mustApply returns the set after a command that must be accepted.
-func mustApply(t testingT, s *Set, c Command) *Set {
+func mustApply(t testingT, s *state.Set, c Command) *state.Set {
 	t.Helper()
-	next, _, err := s.Apply(c)
+	next, _, err := write{Command: c}.apply(t, s)
 	if err != nil {
 		t.Fatal(err)
 	}
 	return next
 }
+
+// checkSelections checks that the cache has the current records of the clusters that each choice includes.
+// It also fills the cache, so that the next Set has stale selections unless it replaces them.
+func checkSelections(t testingT, s *state.Set) {
+	t.Helper()
+	for _, kind := range []intent.Kind{intent.KindGroup, intent.KindIstioResource} {
+		for o := range s.List(kind, "") {
+			var choices []intent.ClusterChoice
+			switch spec := o.Spec.(type) {
+			case *intent.IstioResourceSpec:
+				choices = append(choices, spec.Clusters)
+			case *intent.GroupSpec:
+				for _, p := range spec.Placements {
+					choices = append(choices, intent.ClusterChoice{Clusters: p.Clusters, Selector: p.Selector})
+				}
+			}
+			for _, choice := range choices {
+				want := slices.DeleteFunc(slices.Collect(s.List(intent.KindCluster, "")), func(c *intent.Object) bool { return !choice.Includes(c) })
+				paths := s.SelectClusters(choice)
+				if !slices.Equal(s.ClusterRecords(choice), want) || !slices.EqualFunc(paths, want, func(p intent.Path, c *intent.Object) bool { return p == c.Path }) {
+					t.Fatalf("%s: the cache has the clusters %v, or stale records of them; want %d clusters", o.Path, paths, len(want))
+				}
+			}
+		}
+	}
+}
+
+func digestOf(t testingT, s *state.Set) string {
+	t.Helper()
+	digest, err := s.Digest(context.Background())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return digest
+}
+
+func oldestFirst(s *state.Set) []*state.HistoryEntry {
+	entries := slices.Collect(s.History())
+	slices.Reverse(entries)
+	return entries
+}
+
+// privateTree returns a B-tree of a Set. No query lists a whole tree, so none would show a leftover entry.
+func privateTree(s *state.Set, name string) any {
+	return *(*any)(reflect.ValueOf(s).Elem().FieldByName(name).FieldByName("btree").Addr().UnsafePointer())
+}
+
+type tree[K, V any] interface {
+	Scan(func(K, V) bool)
+	Len() int
+}
+
+func treeOf[K, V any](s *state.Set, name string) tree[K, V] { return privateTree(s, name).(tree[K, V]) }
+
+func indexOf(s *state.Set) tree[string, intent.Path] { return treeOf[string, intent.Path](s, "index") }
+
+func vipsOf(s *state.Set) tree[string, intent.VIP] { return treeOf[string, intent.VIP](s, "vips") }

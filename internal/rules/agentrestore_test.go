@@ -1,4 +1,4 @@
-package state
+package rules
 
 import (
 	"encoding/pem"
@@ -8,10 +8,11 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // withAuthority returns s with an agent authority. Each letter is a certificate, and the first one has the key.
-func withAuthority(t *testing.T, s *Set, letters string) *Set {
+func withAuthority(t *testing.T, s *state.Set, letters string) *state.Set {
 	t.Helper()
 	spec := &intent.AgentAuthoritySpec{PrivateKey: string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: []byte(letters[:1])}))}
 	for _, letter := range []byte(letters) {
@@ -28,13 +29,9 @@ func lettersOf(text string) (letters string) {
 	return letters
 }
 
-func mustRestore(t *testing.T, s, backup *Set) *Set {
+func mustRestore(t *testing.T, s, backup *state.Set) *state.Set {
 	t.Helper()
-	next, _, err := s.Restore(backup, s.at)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return next
+	return mustApply(t, s, restoreOf(t, backup))
 }
 
 // TestRestoreAuthorities gives a store and a backup several versions of the agent authority each.
@@ -49,9 +46,8 @@ func TestRestoreAuthorities(t *testing.T) {
 		"each has removed the other":    {"a b", "b a", "certificates b, keys b"},
 		"the store has returned to one": {"a b ab", "a", "certificates ab, keys a"},
 	} {
-		build := func(id, versions string) *Set {
-			s := NewSet()
-			s.storeID = id
+		build := func(id, versions string) *state.Set {
+			s := newStore(id)
 			for letters := range strings.FieldsSeq(versions) {
 				s = withAuthority(t, s, letters)
 			}
@@ -68,24 +64,23 @@ func TestRestoreAuthorities(t *testing.T) {
 func TestRestoreRevocations(t *testing.T) {
 	cluster := intent.ClusterPath("acme", "a")
 	hour := func(n int) time.Time { return time.Date(2026, 1, 1, n, 0, 0, 0, time.UTC) }
-	register := func(s *Set, n int) *Set {
+	register := func(s *state.Set, n int) *state.Set {
 		if s.Get(cluster) != nil {
 			s = mustApply(t, s, Command{Kind: Transact, Ops: []intent.Op{{Method: intent.Delete, Path: cluster}}})
 		}
 		return mustApply(t, s, Command{Kind: Transact, At: hour(n), Ops: []intent.Op{putOp(cluster, &intent.ClusterSpec{}, nil)}})
 	}
-	revoke := func(s *Set, n int) *Set {
+	revoke := func(s *state.Set, n int) *state.Set {
 		return mustApply(t, s, Command{Kind: Transact, Ops: []intent.Op{s.PutAgent(cluster, intent.AgentSpec{CertificatesValidFrom: hour(n)})}})
 	}
-	remove := func(s *Set) *Set {
+	remove := func(s *state.Set) *state.Set {
 		return restore(t, mustApply(t, s, Command{Kind: Transact, Ops: []intent.Op{{Method: intent.Delete, Path: cluster}}}))
 	}
-	old, other := NewSet(), NewSet()
-	old.storeID, other.storeID = "old", "other"
+	old, other := newStore("old"), newStore("other")
 	old = register(old, 1)
 	changed := mustApply(t, register(old, 5), Command{Kind: Transact, Ops: []intent.Op{putOp(cluster, &intent.ClusterSpec{Network: "n"}, nil)}})
 	for name, test := range map[string]struct {
-		store, backup *Set
+		store, backup *state.Set
 		want          int
 	}{
 		"registered in a new store":      {register(other, 5), old, 1},
@@ -110,10 +105,10 @@ func TestExportRevivesNoAgent(t *testing.T) {
 	cluster := intent.ClusterPath("acme", "a")
 	hour := func(n int) time.Time { return time.Date(2026, 1, 1, n, 0, 0, 0, time.UTC) }
 	op := putOp(cluster, &intent.ClusterSpec{}, nil)
-	s := mustApply(t, NewSet(), Command{Kind: Transact, At: hour(1), Ops: []intent.Op{op}})
+	s := mustApply(t, state.NewSet(), Command{Kind: Transact, At: hour(1), Ops: []intent.Op{op}})
 	op.State = s.StateOf(s.Get(cluster))
 	deleted := mustApply(t, s, Command{Kind: Transact, At: hour(2), Ops: []intent.Op{{Method: intent.Delete, Path: cluster}}})
-	for want, s := range map[int]*Set{3: deleted, 1: NewSet()} {
+	for want, s := range map[int]*state.Set{3: deleted, 1: state.NewSet()} {
 		if got := mustApply(t, s, Command{Kind: Transact, At: hour(3), Ops: []intent.Op{op}}).AgentCertificatesValidFrom(cluster); !got.Equal(hour(want)) {
 			t.Errorf("valid from %s, want %s", got, hour(want))
 		}
@@ -123,9 +118,9 @@ func TestExportRevivesNoAgent(t *testing.T) {
 // TestLostAcknowledgments checks that neither a backup nor a recovered store vouches for a cluster's versions.
 func TestLostAcknowledgments(t *testing.T) {
 	cluster := intent.ClusterPath("acme", "a")
-	s := mustApply(t, NewSet(), Command{Kind: Transact, Ops: []intent.Op{putOp(cluster, &intent.ClusterSpec{}, nil)}})
+	s := mustApply(t, state.NewSet(), Command{Kind: Transact, Ops: []intent.Op{putOp(cluster, &intent.ClusterSpec{}, nil)}})
 	s = mustApply(t, s, Command{Kind: Acknowledge, Acknowledgments: []intent.Acknowledgment{{Cluster: cluster, Type: "t", Version: "v", Revision: 1}}})
-	for name, next := range map[string]*Set{"restored": mustRestore(t, NewSet(), s), "recovered": s.WithNewStoreID("next")} {
+	for name, next := range map[string]*state.Set{"restored": mustRestore(t, state.NewSet(), s), "recovered": s.WithNewStoreID("next")} {
 		if got := next.Acknowledged(cluster)["t"]; got.Type != "t" || got.Version != "" || got.Revision != 0 {
 			t.Errorf("%s: %+v", name, got)
 		}

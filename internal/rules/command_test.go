@@ -1,0 +1,46 @@
+package rules
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// TestApplyRefusesMalformed applies commands that no decoder returns, but that
+// other code in the process could make.
+func TestApplyRefusesMalformed(t *testing.T) {
+	p := intent.ClusterPath("acme", "a")
+	o := &intent.Object{Path: p, Metadata: intent.Metadata{Name: "a"}, Spec: &intent.ClusterSpec{}}
+	confirmation := func(c intent.Acknowledgment) Command {
+		return Command{Kind: Acknowledge, Acknowledgments: []intent.Acknowledgment{c}}
+	}
+	for name, c := range map[string]Command{
+		"too many":         {Kind: Transact, Ops: slices.Repeat([]intent.Op{{Method: intent.Put, Path: p, Object: o}}, intent.MaxOps+1)},
+		"no path":          {Kind: Transact, Ops: []intent.Op{{Method: intent.Put, Object: o}}},
+		"alias path":       {Kind: Transact, Ops: []intent.Op{{Method: intent.Delete, Path: testGroup + "web/traffic-group-intent/t"}}},
+		"no method":        {Kind: Transact, Ops: []intent.Op{{Path: p, Object: o}}},
+		"no object":        {Kind: Transact, Ops: []intent.Op{{Method: intent.Put, Path: p}}},
+		"no spec":          {Kind: Transact, Ops: []intent.Op{{Method: intent.Put, Path: p, Object: &intent.Object{}}}},
+		"nil spec":         {Kind: Transact, Ops: []intent.Op{{Method: intent.Put, Path: p, Object: &intent.Object{Spec: (*intent.ClusterSpec)(nil)}}}},
+		"another's spec":   {Kind: Transact, Ops: []intent.Op{{Method: intent.Put, Path: p, Object: &intent.Object{Spec: &intent.GroupSpec{}}}}},
+		"long ID":          {Kind: Transact, ID: strings.Repeat("x", MaxIdempotencyKeyBytes+1)},
+		"unknown kind":     {Kind: "reboot"},
+		"confirm no type":  confirmation(intent.Acknowledgment{Cluster: p}),
+		"confirm long":     confirmation(intent.Acknowledgment{Cluster: p, Type: strings.Repeat("x", 201)}),
+		"confirm long ver": confirmation(intent.Acknowledgment{Cluster: p, Type: "x", Version: strings.Repeat("x", 201)}),
+	} {
+		s := state.NewSet()
+		next, r, err := Apply(s, c)
+		e, ok := err.(*intent.Error)
+		if next != s || !ok || e.Kind != intent.Malformed || e.Detail == "" {
+			t.Errorf("%s: %+v, %v", name, r, err)
+		}
+	}
+	most := Command{Kind: Transact, ID: strings.Repeat("x", MaxIdempotencyKeyBytes), Ops: slices.Repeat([]intent.Op{{Method: intent.Put, Path: p, Object: o}}, intent.MaxOps)}
+	if next, _, err := Apply(state.NewSet(), most); err != nil || next.Len(intent.KindCluster) != 1 {
+		t.Errorf("the largest command: %v", err)
+	}
+}

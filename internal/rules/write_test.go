@@ -1,0 +1,105 @@
+package rules
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// A write is a command, or a change of the settings.
+type write struct {
+	Command
+	settings *intent.Settings
+}
+
+func (w write) decide(s *state.Set) (*Decision, error) {
+	if w.settings == nil {
+		return Decide(s, w.Command)
+	}
+	o, err := s.Configure(*w.settings, w.At)
+	return &Decision{Outcome: o}, err
+}
+
+// apply is like [Apply], but encodes and decodes the outcome as a store does.
+func (w write) apply(t testingT, s *state.Set) (*state.Set, Result, error) {
+	t.Helper()
+	return w.applyLagging(t, s, s)
+}
+
+// applyLagging commits the write through a node that has only seen an earlier Set.
+func (w write) applyLagging(t testingT, seen, latest *state.Set) (*state.Set, Result, error) {
+	t.Helper()
+	var d *Decision
+	log := &encodingLog{t: t, seen: seen, latest: latest}
+	applied, err := state.NewWriter(log).Update(context.Background(), state.NormalPriority, func(s *state.Set) (_ *state.Outcome, err error) {
+		if d, err = w.decide(s); err != nil {
+			return nil, err
+		}
+		return d.Outcome, nil
+	})
+	if err != nil {
+		return log.latest, Result{Result: applied}, err
+	}
+	return log.latest, d.Committed(applied), nil
+}
+
+// An encodingLog is a node that catches up at its first proposal or barrier. Package fleettest has a similar log, but
+// imports this package.
+type encodingLog struct {
+	t            testingT
+	seen, latest *state.Set
+}
+
+func (l *encodingLog) Set() *state.Set { return l.seen }
+
+func (l *encodingLog) Barrier(context.Context) error {
+	l.seen = l.latest
+	return nil
+}
+
+func (l *encodingLog) Propose(_ context.Context, o *state.Outcome) (state.Result, error) {
+	entry, err := o.Encode(state.NewestFormat)
+	if err == nil {
+		o, err = state.DecodeOutcome(entry, state.NewestFormat)
+	}
+	if err != nil {
+		l.t.Fatal(err)
+	}
+	next, result, err := l.latest.Apply(o, o.At)
+	l.seen, l.latest = next, next
+	return result, err
+}
+
+// newStore returns the empty Set of a store with an ID.
+func newStore(id string) *state.Set {
+	s, _, _ := state.NewSet().Apply(&state.Outcome{StoreID: id}, time.Time{})
+	return s
+}
+
+// restoreOf returns the command that restores a backup of a Set.
+func restoreOf(t testingT, s *state.Set) Command {
+	t.Helper()
+	return Command{Kind: Restore, At: time.Unix(50, 0), Backup: restore(t, s.ForBackup())}
+}
+
+// inAnotherStore returns a Set with the same content on the first timeline of another store.
+func inAnotherStore(t testingT, s *state.Set, id string) *state.Set {
+	t.Helper()
+	records := slices.Collect(s.Records())
+	records[0].Header.StoreID, records[0].Header.Timeline = id, nil
+	other, err := state.FromRecords(decoded(slices.Values(records)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return other
+}
+
+func deleteOp(p intent.Path) intent.Op { return intent.Op{Method: intent.Delete, Path: p} }
+
+// serviceOp returns the operation that adds a service to a [seededSet].
+func serviceOp(name string) intent.Op {
+	return putOp(lengthen("G/web/T/t/I/"+name), &intent.InboundSpec{App: "x", AppLabel: "app=x", ServiceName: name, Port: 80, Protocol: "HTTP"}, nil)
+}

@@ -1,0 +1,135 @@
+package state
+
+import (
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"net/netip"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/waves"
+	"github.com/meshwright/meshwright/internal/testing/golden"
+	"github.com/meshwright/meshwright/internal/timeline"
+)
+
+func entryOf(f intent.Format, data []byte) []byte { return append([]byte{byte(f)}, data...) }
+
+func TestDecodeOutcomeRefuses(t *testing.T) {
+	valid := inCBOR(t, `{"by":"ann"}`)
+	for _, entry := range [][]byte{nil, entryOf(0, valid), entryOf(OldestFormat-1, valid), entryOf(NewestFormat+1, valid)} {
+		if c, err := DecodeOutcome(entry, NewestFormat); !errors.Is(err, ErrUnknownFormat) {
+			t.Errorf("%q: %+v, %v", entry, c, err)
+		}
+	}
+	for _, data := range [][]byte{
+		nil,
+		slices.Concat(valid, valid),
+		inCBOR(t, `{"priority":1}`),
+		inCBOR(t, `{"objects":[{"path":"/x","force":true}]}`),
+		inCBOR(t, `{"objects":[{"path":"/x","body":{}}]}`),
+		inCBOR(t, `{"objects":[{"path":"/v2/cluster-providers/a/clusters/b","body":{"spec":{"color":"red"}}}]}`),
+	} {
+		if c, err := DecodeOutcome(entryOf(NewestFormat, data), NewestFormat); err == nil || errors.Is(err, ErrUnknownFormat) {
+			t.Errorf("%q: %+v, %v", data, c, err)
+		}
+	}
+}
+
+// examples returns outcomes with every field, by the names of their golden files.
+func examples() map[string]*Outcome {
+	a, rollout := clusterPath("a"), intent.RolloutPath(7)
+	put := putClusters(NewSet(), "a")
+	put.Precondition, put.By, put.TraceParent = Precondition{1, Keys{5, 6}}, "ann", "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01"
+	put.VIPs = []StoredVIP{{"a.example", NewSet().VIPAt(1)}, {Host: "b.example"}}
+	put.Receipt = &Receipt{ID: "key", Tenant: a, Digest: "0f1e", Effects: "c", Rollout: rollout}
+	ops := []intent.Op{{Method: intent.Put, Path: a, Object: put.Objects[0].Body}}
+	return map[string]*Outcome{
+		"put":    put,
+		"delete": {Writes: Keys{1}, Objects: []StoredObject{{Path: a}}, ResetClusters: []intent.Path{a}, Tombstones: []Tombstone{{a, epoch}}},
+		"rollout": {Writes: Keys{1}, Objects: []StoredObject{{rollout, &intent.Object{Path: rollout, Spec: &intent.RolloutSpec{
+			Ops: ops, Resolved: &intent.ResolvedChange{Ops: ops, Keys: put.Writes},
+			Strategy: waves.Strategy{Waves: []waves.Wave{{Percent: 10}}, Soak: "1m", Absent: waves.Absence{Policy: waves.Skip}, Metric: &waves.Metric{Query: "up", Min: new(0.0)}},
+			Progress: waves.Progress{Steps: []waves.Step{{Wave: 1, Clusters: []string{"acme/a"}, Required: map[waves.Phase][]string{waves.Progressing: {"acme/a"}}}}},
+		}}}}},
+		"status": {Claim: &intent.ClaimStatus{Cluster: a}, Acknowledgments: []intent.Acknowledgment{{
+			Cluster: a, Type: intent.BundleType, Version: "9b74", Revision: 7, At: epoch,
+			Failed: 2, Failures: []intent.FailedObject{{Kind: "Secret", Namespace: "shop", Name: "tls", Message: "belongs to kubectl"}},
+		}, {
+			Cluster: a, Type: intent.AgentType, Revision: 7, At: epoch,
+			Agent: &intent.AgentReport{
+				Version: "1.4.0", Istiods: []intent.Istiod{{Name: "10.0.0.7:15014", Version: "1.29.6", Proxies: 9, SyncedProxies: 8}}, Objects: 40, Used: 39,
+				Unused: []intent.UnusedObject{{FailedObject: intent.FailedObject{Kind: "Gateway", Namespace: "shop", Name: "web", Message: "istiod has another one"}, State: intent.Shadowed}}, HeldBack: "too many deletions",
+			},
+		}}},
+		"lease":    {Lease: &LeaseChange{Lease: intent.Lease{Name: "deploy", Holder: "pod-1", Duration: "15s", Token: 7}, IsRelease: true, Expired: []string{"old"}}},
+		"settings": {Writes: Keys{wildcardKey}, Settings: new(intent.DefaultSettings())},
+		"fork":     {Writes: Keys{wildcardKey}, RetiredAuthorities: &[]string{}, Fork: &Fork{timeline.Timeline{ID: "0f1e"}, slices.Collect(NewSet().Records())}},
+		"store":    {StoreID: "0f1e", Format: NewestFormat, RequestsDigest: true},
+		"chunk":    {Chunk: &Chunk{ID: "0f1e", Number: 3, IsLast: true, Data: []byte("data")}},
+	}
+}
+
+func mustEncode(t testing.TB, o *Outcome) []byte {
+	t.Helper()
+	entry, err := o.Encode(NewestFormat)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return entry
+}
+
+// TestOutcomeGolden compares the encoding of outcomes with golden files, because one release must be able to
+// read the log of another one.
+func TestOutcomeGolden(t *testing.T) {
+	for name, want := range examples() {
+		entry := mustEncode(t, want)
+		golden.Check(t, fmt.Sprintf("testdata/outcome/%d/%s.hex", NewestFormat, name), hex.Dump(entry))
+		got, err := DecodeOutcome(entry, NewestFormat)
+		if diff := cmp.Diff(want, got, cmpopts.EquateComparable(netip.Prefix{}, netip.Addr{})); diff != "" {
+			t.Errorf("%s is decoded with error %v (-want +got):\n%s", name, err, diff)
+		}
+	}
+}
+
+// TestLeaderTime checks whose clock determines the time of a write.
+func TestLeaderTime(t *testing.T) {
+	leader, early, late := time.Unix(100, 0), time.Unix(90, 0), time.Unix(110, 0)
+	lease := &LeaseChange{Lease: intent.Lease{Name: "lock", Duration: "1s"}}
+	for _, c := range []struct {
+		lease    *LeaseChange
+		at, want time.Time
+	}{{nil, early, early}, {nil, late, leader}, {lease, early, leader}, {lease, late, leader}} {
+		if s, _, err := NewSet().Apply(&Outcome{Writes: Keys{1}, At: c.at, Lease: c.lease}, leader); !s.Time().Equal(c.want) {
+			t.Errorf("%+v: the time is %s (error %v)", c, s.Time(), err)
+		}
+	}
+}
+
+func FuzzDecodeOutcome(f *testing.F) {
+	for _, o := range examples() {
+		f.Add(mustEncode(f, o))
+	}
+	for _, o := range []StoredObject{{Path: "/x"}, {intent.RolloutPath(7), &intent.Object{Spec: &intent.RolloutSpec{}}}} {
+		f.Add(mustEncode(f, &Outcome{Writes: Keys{1}, Objects: []StoredObject{o}}))
+	}
+	base := mustApply(f, NewSet(), putClusters(NewSet(), "a"))
+	f.Fuzz(func(t *testing.T, entry []byte) {
+		o, err := DecodeOutcome(entry, NewestFormat)
+		if err != nil {
+			return
+		}
+		next, _, err := base.Apply(o, epoch) // whatever the log holds, no node may panic
+		if err != nil && digestOf(t, next) != digestOf(t, base) {
+			t.Fatalf("a rejected outcome has changed the Set: %v", err)
+		}
+		if other, _, _ := restore(t, base).Apply(o, epoch); digestOf(t, other) != digestOf(t, restore(t, next)) {
+			t.Fatal("two nodes have different Sets")
+		}
+	})
+}

@@ -1,0 +1,75 @@
+package state_test
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// A timedWrite replaces a cluster. Its times are seconds on the clock of testing/synctest.
+type timedWrite struct {
+	cluster         int
+	start, duration time.Duration // of one decision
+	timeout         time.Duration
+	priority        state.Priority
+}
+
+// run returns how the write ended.
+func (w timedWrite) run(ctx context.Context, store state.Updater) string {
+	began, decisions := time.Now(), 0
+	time.Sleep(w.start * time.Second)
+	ctx, cancel := context.WithTimeout(ctx, cmp.Or(w.timeout, 1000)*time.Second)
+	defer cancel()
+	_, err := store.Update(ctx, w.priority, func(s *state.Set) (*state.Outcome, error) {
+		decisions++
+		time.Sleep(w.duration * time.Second)
+		tx := s.Begin(fleettest.Epoch)
+		tx.Put(&intent.Object{Path: fleettest.ClusterPath(w.cluster), Spec: &intent.ClusterSpec{}})
+		return tx.Outcome(), nil
+	})
+	if errors.Is(err, intent.ErrUnavailable) && errors.Is(err, context.DeadlineExceeded) {
+		return fmt.Sprint("timeout at ", time.Since(began))
+	} else if err != nil {
+		return err.Error()
+	}
+	return fmt.Sprintf("%d until %s", decisions, time.Since(began))
+}
+
+// TestWriter checks how often concurrent writes are decided, and when they end.
+func TestWriter(t *testing.T) {
+	large, small := timedWrite{duration: 10, priority: state.NormalPriority}, timedWrite{start: 5}
+	for name, c := range map[string]struct {
+		writes []timedWrite
+		want   string
+	}{
+		"disjoint writes don't retry":    {[]timedWrite{large, {start: 5, cluster: 1}}, "1 until 10s, 1 until 5s"},
+		"a repeated write isn't starved": {[]timedWrite{large, small, {start: 15, priority: state.NormalPriority}}, "2 until 20s, 1 until 5s, 2 until 20s"},
+		"a lower priority waits":         {[]timedWrite{large, small, {start: 15}}, "2 until 20s, 1 until 5s, 2 until 20s"},
+		"a higher priority doesn't wait": {[]timedWrite{large, small, {start: 15, priority: state.UrgentPriority}}, "3 until 30s, 1 until 5s, 1 until 15s"},
+		"a disjoint write doesn't wait":  {[]timedWrite{large, small, {start: 15, cluster: 1}}, "2 until 20s, 1 until 5s, 1 until 15s"},
+		"a waiting write times out":      {[]timedWrite{large, small, {start: 15, timeout: 1}}, "2 until 20s, 1 until 5s, timeout at 16s"},
+		"a timeout frees the queue":      {[]timedWrite{{duration: 10, timeout: 12}, small, {start: 15}}, "timeout at 20s, 1 until 5s, 1 until 20s"},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			store, ends := fleettest.NewMemoryStore(), make([]string, len(c.writes))
+			var writers sync.WaitGroup
+			for i, w := range c.writes {
+				writers.Go(func() { ends[i] = w.run(t.Context(), store) })
+			}
+			writers.Wait()
+			if got := strings.Join(ends, ", "); got != c.want {
+				t.Errorf("%s: got %s, want %s", name, got, c.want)
+			}
+		})
+	}
+}
