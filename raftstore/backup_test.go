@@ -77,7 +77,7 @@ func TestBackupUnderLoad(t *testing.T) {
 		if backup.Revision() < before {
 			t.Errorf("backup %d is of revision %d, the store was at %d before", i, backup.Revision(), before)
 		}
-		r, err := s.Restore(t.Context(), backup, "", nil)
+		r, err := rules.Commit(t.Context(), s, restoreOf(backup))
 		if err != nil {
 			t.Fatal(err)
 		}

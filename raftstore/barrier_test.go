@@ -7,18 +7,12 @@ import (
 	"testing/synctest"
 
 	"github.com/hashicorp/raft"
-
-	"github.com/meshwright/meshwright/internal/state"
 )
 
 func TestBarrierSeesWrites(t *testing.T) {
 	s := mustBeReady(t, testConfig(t.TempDir()))
 	// Straight into raft, so that nothing but the barrier waits for it.
-	entry, err := cluster("a").Encode(state.NewestFormat)
-	if err != nil {
-		t.Fatal(err)
-	}
-	s.raft.ApplyLog(newLogEntry([]proposal{{proposalID{term: s.raft.CurrentTerm()}, entry}}), 0)
+	s.raft.ApplyLog(newLogEntry([]proposal{{proposalID{term: s.raft.CurrentTerm()}, entry(t, cluster("a")).Data}}), 0)
 	mustCatchUp(t, s)
 	if s.Set().Get(clusterPath("a")) == nil {
 		t.Error("the set after a barrier lacks a write from before it")

@@ -12,6 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/raftstore/archive"
@@ -204,7 +205,7 @@ func TestEncryptedDirectory(t *testing.T) {
 		if diff := cmp.Diff(before, records(t, s.Set())); diff != "" {
 			t.Errorf("encrypted %t: after a restart (-before +after):\n%s", encrypted, diff)
 		}
-		if _, err := s.Restore(t.Context(), mustRead(t, s, backup), "", nil); err != nil {
+		if _, err := rules.Commit(t.Context(), s, restoreOf(mustRead(t, s, backup))); err != nil {
 			t.Error(err)
 		}
 		mustClose(t, s)

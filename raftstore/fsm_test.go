@@ -15,9 +15,20 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
+// entry returns the log entry of a command that was decided on an empty store.
 func entry(t testing.TB, c rules.Command) *raft.Log {
 	t.Helper()
-	data, err := c.Encode(state.NewestFormat)
+	return entryOn(t, state.NewSet(), c)
+}
+
+func entryOn(t testing.TB, set *state.Set, c rules.Command) *raft.Log {
+	t.Helper()
+	d, err := rules.Decide(set, c)
+	if err != nil {
+		t.Fatal(err)
+	}
+	d.Outcome.Reads = d.Outcome.Writes // so that the same write is stale the second time
+	data, err := d.Outcome.Encode(state.NewestFormat)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -104,19 +115,19 @@ func TestUnknownEntryFailsNode(t *testing.T) {
 	if !errors.Is(err, intent.ErrUnknownOutcome) {
 		t.Errorf("the proposer is told %v, want intent.ErrUnknownOutcome: a newer release will apply it", err)
 	}
-	if err := waitFailed(t, s); !errors.Is(err, state.ErrUnknownCommand) {
-		t.Errorf("failed with %v, want ErrUnknownCommand", err)
+	if err := waitFailed(t, s); !errors.Is(err, state.ErrUnknownFormat) {
+		t.Errorf("failed with %v, want ErrUnknownFormat", err)
 	}
-	if _, err := rules.Commit(t.Context(), s, cluster("b")); !errors.Is(err, intent.ErrUnavailable) || !errors.Is(err, state.ErrUnknownCommand) {
+	if _, err := rules.Commit(t.Context(), s, cluster("b")); !errors.Is(err, intent.ErrUnavailable) || !errors.Is(err, state.ErrUnknownFormat) {
 		t.Errorf("a later proposer is told %v, want intent.ErrUnavailable and why", err)
 	}
 	mustClose(t, s)
 
 	s = mustOpen(t, c)
-	if err := waitFailed(t, s); !errors.Is(err, state.ErrUnknownCommand) {
-		t.Errorf("after a restart, failed with %v, want ErrUnknownCommand", err)
+	if err := waitFailed(t, s); !errors.Is(err, state.ErrUnknownFormat) {
+		t.Errorf("after a restart, failed with %v, want ErrUnknownFormat", err)
 	}
-	if err := s.WaitReady(t.Context()); !errors.Is(err, state.ErrUnknownCommand) {
+	if err := s.WaitReady(t.Context()); !errors.Is(err, state.ErrUnknownFormat) {
 		t.Errorf("WaitReady says %v", err)
 	}
 }
@@ -133,7 +144,7 @@ func TestApplyWithoutRevision(t *testing.T) {
 	}
 	again := cluster("a")
 	again.ID, again.Ops[0].Method = "0190c2f0-0000-7000-8000-000000000001", intent.Put
-	f.Apply(entry(t, again)) // changes nothing, but is remembered
+	f.Apply(entryOn(t, f.view.Load().set, again)) // changes nothing, but is remembered
 	f.Apply(entry(t, cluster("b")))
 	if got := len(f.view.Load().set.Acknowledged(clusterPath("a"))); got != 1 {
 		t.Fatalf("%d acknowledgments, want 1", got)

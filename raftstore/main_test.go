@@ -108,6 +108,10 @@ func cluster(names ...string) rules.Command {
 	return c
 }
 
+func restoreOf(backup *state.Set) rules.Command {
+	return rules.Command{Kind: rules.Restore, At: time.Now(), Backup: backup}
+}
+
 func mustPropose(t testing.TB, s *Store, c rules.Command) rules.Result {
 	t.Helper()
 	r, err := rules.Commit(t.Context(), s, c)

@@ -12,6 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/memorynetwork"
 	"github.com/meshwright/meshwright/internal/testing/wait"
@@ -182,7 +183,7 @@ func (f *memberPool) write(ctx context.Context, writer int) (made []string, took
 		c.ID = name
 		start := time.Now()
 		for {
-			_, err := f.at(i).Propose(context.WithoutCancel(ctx), c)
+			_, err := rules.Commit(context.WithoutCancel(ctx), f.at(i), c)
 			if err == nil {
 				break
 			}

@@ -7,6 +7,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/metricstest"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/testing/memorynetwork"
@@ -19,7 +20,7 @@ func TestMetrics(t *testing.T) {
 	c.Registerer = reg
 	s := mustBeReady(t, c)
 	mustPropose(t, s, cluster("a"))
-	rules.Commit(t.Context(), s, cluster("a"))
+	rules.Commit(t.Context(), s, rules.Command{Kind: rules.Release, Lease: &intent.Lease{Name: "none"}})
 	// Raft delivers the result of an entry before it counts the entry as applied.
 	wait.True(t, "all entries count as applied", func() bool { return s.raft.AppliedIndex() == s.raft.CommitIndex() })
 	want := map[string]float64{
@@ -29,6 +30,7 @@ func TestMetrics(t *testing.T) {
 		"meshwright_raftstore_proposals_total applied":               1,
 		"meshwright_raftstore_proposals_total refused":               1,
 		"meshwright_raftstore_clock_offset_seconds":                  0,
+		"meshwright_raftstore_diverged_members":                      0,
 		"meshwright_raftstore_disk_full":                             0,
 		"meshwright_raftstore_forwarded_proposals_total applied":     0,
 		"meshwright_raftstore_forwarded_proposals_total unavailable": 0,

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -19,6 +18,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/rules"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/memorynetwork"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
@@ -42,10 +42,10 @@ func TestClassifyErrors(t *testing.T) {
 		}
 	}
 	for label, err := range map[string]error{
-		"applied":   nil,
-		"refused":   intent.Errorf(intent.Conflict, "no"),
-		"too_large": intent.ErrTooLarge,
-		"error":     errors.New("encode"),
+		"applied": nil,
+		"refused": intent.Errorf(intent.Conflict, "no"),
+		"stale":   state.ErrStale,
+		"error":   errors.New("encode"),
 	} {
 		if got := outcomeLabel(err); got != label {
 			t.Errorf("outcome(%v) = %s, want %s", err, got, label)
@@ -169,17 +169,6 @@ func TestConcurrentProposals(t *testing.T) {
 	if diff := cmp.Diff(acknowledged, names(s.Set())); diff != "" {
 		t.Errorf("set (-want +got):\n%s", diff)
 	}
-}
-
-func TestTooLarge(t *testing.T) {
-	s := mustBeReady(t, testConfig(t.TempDir()))
-	c := cluster("a")
-	c.Ops[0].Object.Metadata.Description = strings.Repeat("x", MaxEntryBytes)
-	if _, err := rules.Commit(t.Context(), s, c); !errors.Is(err, intent.ErrTooLarge) {
-		t.Errorf("error %v, want intent.ErrTooLarge", err)
-	}
-	c.Ops[0].Object.Metadata.Description = strings.Repeat("x", MaxEntryBytes-4096)
-	mustPropose(t, s, c)
 }
 
 func TestProposeWithCanceledContext(t *testing.T) {

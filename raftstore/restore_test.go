@@ -15,9 +15,9 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// TestRestoreInParts cancels a restore of many parts, with snapshots in between, and
+// TestRestoreInChunks cancels a restore of many chunks, with snapshots in between, and
 // then completes one. Nothing may be restored in part.
-func TestRestoreInParts(t *testing.T) {
+func TestRestoreInChunks(t *testing.T) {
 	c := testConfig(t.TempDir())
 	c.SnapshotThreshold, c.SnapshotInterval = 2, 20*time.Millisecond
 	s := mustBeReady(t, c)
@@ -34,15 +34,15 @@ func TestRestoreInParts(t *testing.T) {
 		}
 		backup = next
 	}
-	before := records(t, s.Set())[1:] // the header tells the time
+	before := records(t, s.Set().ForBackup())[1:] // the header tells the time
 
 	ctx, cancel := context.WithCancel(t.Context())
 	broken := make(chan error, 1)
 	go func() {
-		_, err := s.Restore(ctx, backup, "", nil)
+		_, err := rules.Commit(ctx, s, restoreOf(backup))
 		broken <- err
 	}()
-	<-s.Changed() // by the first part
+	<-s.Changed() // by the first chunk
 	cancel()
 	if err := <-broken; !errors.Is(err, intent.ErrUnavailable) {
 		t.Errorf("a restore that was given up: error %v, want one that says that nothing changed", err)
@@ -53,7 +53,7 @@ func TestRestoreInParts(t *testing.T) {
 		t.Errorf("after a restore that was given up (-before +after):\n%s", diff)
 	}
 
-	r, err := s.Restore(t.Context(), backup, "", nil)
+	r, err := rules.Commit(t.Context(), s, restoreOf(backup))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -66,16 +66,16 @@ func TestRestoreInParts(t *testing.T) {
 	checkRestart(t, s, c)
 }
 
-// TestRestoreByFollower restores an object of the largest size, by way of a follower.
+// TestRestoreByFollower restores an object that exceeds a log entry, by way of a follower.
 func TestRestoreByFollower(t *testing.T) {
 	a := mustBeReady(t, peerConfig(t))
 	b := mustBeReady(t, peerConfig(t, a))
 	large := cluster("large")
-	large.Ops[0].Object.Metadata.Description = strings.Repeat("x", MaxEntryBytes-1000)
+	large.Ops[0].Object.Metadata.Description = strings.Repeat("x", MaxEntryBytes)
 	mustPropose(t, b, large)
 	backup := mustRead(t, b, mustBackup(t, b))
 	mustPropose(t, b, rules.Command{Kind: rules.Transact, At: time.Now(), Ops: []intent.Op{{Method: intent.Delete, Path: clusterPath("large")}}})
-	if _, err := b.Restore(t.Context(), backup, "", nil); err != nil {
+	if _, err := rules.Commit(t.Context(), b, restoreOf(backup)); err != nil {
 		t.Fatal(err)
 	}
 	mustCatchUp(t, a)

@@ -140,6 +140,18 @@ tests:
           - { labels: 'ALERTS{alertname="MeshwrightStoreReplaced", alertstate="firing", severity="critical"}', value: 1 }
       - { expr: 'ALERTS{alertname="MeshwrightStoreReplaced"}', eval_time: 16m, exp_samples: [] }
 
+  - name: members have diverged
+    interval: 1m
+    input_series:
+      - { series: 'meshwright_raftstore_diverged_members{instance="a"}', values: 0x4 1x5 }
+      - { series: 'meshwright_raftstore_diverged_members{instance="b"}', values: 0x4 2x5 }
+    promql_expr_test:
+      - { expr: 'ALERTS{alertname="MeshwrightMembersDiverged"}', eval_time: 4m, exp_samples: [] }
+      - expr: ALERTS{alertname="MeshwrightMembersDiverged"}
+        eval_time: 6m
+        exp_samples:
+          - { labels: 'ALERTS{alertname="MeshwrightMembersDiverged", alertstate="firing", severity="critical"}', value: 1 }
+
   - name: no node is reached
     interval: 1m
     promql_expr_test:

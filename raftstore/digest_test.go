@@ -1,0 +1,46 @@
+package raftstore
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/meshwright/meshwright/internal/metricstest"
+	"github.com/meshwright/meshwright/internal/rules"
+	"github.com/meshwright/meshwright/internal/testing/memorynetwork"
+)
+
+// TestDivergedMembers compares three equal members, and then changes the state of one outside the log.
+func TestDivergedMembers(t *testing.T) {
+	bubble(t, func(t *testing.T, w *memorynetwork.Network) {
+		all := threeMembers(t, w)
+		for i, c := range fleet(t) {
+			mustPropose(t, all[i%3], c)
+		}
+		expect := func(want ...float64) {
+			t.Helper()
+			time.Sleep(4 * digestPollInterval) // the bubble's time
+			var got []float64
+			for _, s := range all {
+				if s.digest.Load() == nil {
+					t.Fatalf("%s has no digest", s.Address())
+				}
+				got = append(got, metricstest.Values(t, s.metrics.diverged)["diverged_members"])
+			}
+			if !slices.Equal(got, want) {
+				t.Errorf("the members report %v diverged members, want %v", got, want)
+			}
+		}
+		expect(0, 0, 0)
+
+		other, _, err := rules.Apply(all[2].Set(), cluster("extra"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		all[2].fsm.publish(other, recentChanges{before: other.Revision()})
+		if err := all[0].requestDigest(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		expect(1, 1, 2)
+	})
+}
