@@ -108,7 +108,6 @@ type API struct {
 	repositories *lru.Cache[intent.Path, *bundle.Repository] // by cluster
 	restoring    atomic.Bool                                 // a restore is running
 	fleet        fleetFeed
-	isOffline    bool // see [Offline]
 }
 
 // New returns an API.
@@ -116,10 +115,6 @@ func New(config Config) (*API, error) {
 	if err := config.Validate(); err != nil {
 		return nil, err
 	}
-	return newAPI(config)
-}
-
-func newAPI(config Config) (*API, error) {
 	doc, err := openapi.Load()
 	if err != nil {
 		return nil, err

@@ -36,7 +36,6 @@ func (r *request) commit(operations pipeline.Operations, options pipeline.Option
 
 // readOptions adds the options that the request's query and headers contain, except the idempotency key.
 func (r *request) readOptions(options *pipeline.Options) (err error) {
-	options.SkipLint = r.isOffline
 	if options.DryRun, err = r.BoolParameter("dryRun"); err != nil {
 		return err
 	}

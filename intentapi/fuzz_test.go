@@ -131,7 +131,7 @@ func FuzzTransaction(f *testing.F) {
 			checkRefusal(t, err)
 			return
 		}
-		ops, _, err := a.decodeTransaction(body)
+		ops, _, err := decodeTransaction(a.decoder, body)
 		if err != nil {
 			checkRefusal(t, err)
 			return

@@ -9,6 +9,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/problem"
+	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/internal/state"
 )
@@ -23,7 +24,7 @@ func postKeyValues(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	pairs, fields, err := r.decodeKeyValues(body)
+	pairs, fields, err := decodeKeyValues(r.decoder, body)
 	if err != nil {
 		return nil, err
 	}
@@ -63,13 +64,13 @@ func setKeyValues(p intent.Path, old *intent.Object, pairs, fields map[string]st
 
 // decodeKeyValues reads the pairs from a body in EMCO's form, or from a plain object.
 // Fields maps the JSON pointer of a key in a plain object to that in the body.
-func (a *API) decodeKeyValues(body any) (pairs, fields map[string]string, err error) {
+func decodeKeyValues(decoder codec.Decoder, body any) (pairs, fields map[string]string, err error) {
 	members, _ := body.(map[string]any)
 	schema := "KeyValueMap"
 	if _, ok := members["spec"]; ok {
 		schema = "KeyValuePairs"
 	}
-	if violations := a.decoder.Document.Check(schema, body); len(violations) > 0 {
+	if violations := decoder.Document.Check(schema, body); len(violations) > 0 {
 		return nil, nil, problem.Malformed(violations...)
 	}
 	pairs, fields = map[string]string{}, map[string]string{}

@@ -106,7 +106,7 @@ func (r *request) writeObject(method intent.Method, p intent.Path, isCollection 
 func (r *request) writeBody(method intent.Method, p intent.Path, isCollection bool, body any) (*rest.Response, error) {
 	if !isCollection {
 		codec.RestoreKey(r.Set, p, body)
-		if u, err := r.newGroupUpdate(method, string(p), body); u != nil || err != nil {
+		if u, err := newGroupUpdate(r.decoder, method, string(p), body); u != nil || err != nil {
 			return r.writeGroupPart(u, body, err)
 		}
 	}

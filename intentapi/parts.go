@@ -24,10 +24,10 @@ type update struct {
 
 // newUpdate returns the update that a write at a path stands for, or nil if it writes a
 // whole object.
-func (a *API) newUpdate(method intent.Method, path string, body any) (*update, error) {
+func newUpdate(decoder codec.Decoder, method intent.Method, path string, body any) (*update, error) {
 	part, isPart := emco.ParsePart(path)
 	if !isPart {
-		return a.newGroupUpdate(method, path, body)
+		return newGroupUpdate(decoder, method, path, body)
 	}
 	if (part.Name == "") != (method == intent.Create) {
 		return nil, intent.Errorf(intent.Malformed, "%s can't be sent to %s: POST to the collection, and PUT or DELETE its items", method, path)
@@ -46,14 +46,14 @@ func (a *API) newUpdate(method intent.Method, path string, body any) (*update, e
 	var write func(old *intent.Object, clusters emco.Clusters) (*intent.Object, []string, error)
 	switch part.Collection {
 	case emco.KeyValues:
-		pairs, fields, err := a.decodeKeyValues(body)
+		pairs, fields, err := decodeKeyValues(decoder, body)
 		u.next = func(old *intent.Object, _ emco.Clusters) (*intent.Object, []string, error) {
 			next, err := setKeyValues(part.Owner, old, pairs, fields)
 			return next, nil, err
 		}
 		return u, err
 	case emco.Labels:
-		label, err := decodePart[emco.ClusterLabel](a, "ClusterLabel", body)
+		label, err := decodePart[emco.ClusterLabel](decoder, "ClusterLabel", body)
 		if err != nil {
 			return nil, err
 		}
@@ -65,7 +65,7 @@ func (a *API) newUpdate(method intent.Method, path string, body any) (*update, e
 			return next, nil, err
 		}
 	default:
-		app, err := decodePart[emco.AppIntent](a, "AppIntent", body)
+		app, err := decodePart[emco.AppIntent](decoder, "AppIntent", body)
 		if err != nil {
 			return nil, err
 		}
@@ -106,12 +106,12 @@ func (u *update) setName(pointer, name, message string) error {
 
 // newGroupUpdate returns the update that a PUT of a group in EMCO's form stands for, or nil
 // for any other write.
-func (a *API) newGroupUpdate(method intent.Method, path string, body any) (*update, error) {
+func newGroupUpdate(decoder codec.Decoder, method intent.Method, path string, body any) (*update, error) {
 	p, kind, err := intent.ParsePath(path)
 	if err != nil || kind != intent.KindGroup || method != intent.Put || !codec.IsEMCOGroup(body) {
 		return nil, nil //nolint:nilerr // The ordinary write reports a wrong path.
 	}
-	o, err := a.decoder.DecodeObject(kind, p, false, body)
+	o, err := decoder.DecodeObject(kind, p, false, body)
 	if err != nil {
 		return nil, err
 	}
@@ -124,8 +124,8 @@ func (a *API) newGroupUpdate(method intent.Method, path string, body any) (*upda
 }
 
 // decodePart reads the body of a part, whose form must be that of a schema.
-func decodePart[T any](a *API, schema string, body any) (*T, error) {
-	if violations := a.decoder.Document.Check(schema, body); len(violations) > 0 {
+func decodePart[T any](decoder codec.Decoder, schema string, body any) (*T, error) {
+	if violations := decoder.Document.Check(schema, body); len(violations) > 0 {
 		return nil, problem.Malformed(violations...)
 	}
 	text, err := json.Marshal(body)
@@ -170,7 +170,7 @@ func writePart(r *request) (*rest.Response, error) {
 			return nil, err
 		}
 	}
-	u, err := r.newUpdate(intent.Method(r.Route.Method), string(p), body)
+	u, err := newUpdate(r.decoder, intent.Method(r.Route.Method), string(p), body)
 	if err != nil {
 		return nil, err
 	}

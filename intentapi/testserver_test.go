@@ -188,18 +188,6 @@ func startWithSource(t testing.TB, wrap func(snapshot.Source) snapshot.Source, c
 	return s
 }
 
-// startOffline starts an [intentapi.Offline], whose responses are checked like those of s.
-func (s *server) startOffline() *server {
-	s.t.Helper()
-	api, err := intentapi.NewOffline()
-	if err != nil {
-		s.t.Fatal(err)
-	}
-	listener := httptest.NewServer(api)
-	s.t.Cleanup(listener.Close)
-	return &server{t: s.t, url: listener.URL, client: listener.Client(), openapi: s.openapi}
-}
-
 // reply is a response with its body.
 type reply struct {
 	status int

@@ -13,6 +13,9 @@ import (
 	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/intentapi/emco"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/intentapi/openapi"
+	"github.com/meshwright/meshwright/intentapi/pipeline"
+	"github.com/meshwright/meshwright/internal/manifest"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 )
@@ -23,8 +26,7 @@ func postTransaction(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	codec.RestoreKeys(r.Set, body, r.CanRead)
-	ops, updates, err := r.decodeTransaction(body)
+	t, err := newTransaction(r.decoder, body, r.Set, r.CanRead)
 	if err != nil {
 		return nil, err
 	}
@@ -32,34 +34,17 @@ func postTransaction(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	if options.Children, err = decodeChildLists(body, ops); err != nil {
-		return nil, err
-	}
-	for i, op := range ops {
-		if r.Set.Get(op.Path) != nil && op.Path.Kind() != intent.KindGeneratorResult {
-			ops[i].State = nil // it counts only for a new object, and takes the role admin
-		}
-	}
+	ops := t.ops
+	options.Children = t.Children
 	options.Consent.IsImplied = !slices.ContainsFunc(ops, func(op intent.Op) bool { return op.Method != intent.Delete || op.Prune })
 	if err := r.AuthorizeOps(ops); err != nil { // before a rejection can reveal the content of an object
 		return nil, err
 	}
 
-	var warnings []string
-	done, err := r.commit(func(set *state.Set) (command rules.Command, err error) {
-		command.Kind = rules.Transact
-		if command.Ops, warnings, err = resolveUpdates(set, ops, updates); err != nil || len(updates) == 0 {
-			return command, err
-		}
-		preferRolloutContent(set, command.Ops, func(staged *state.Set) ([]intent.Op, error) {
-			trial, _, err := resolveUpdates(staged, ops, updates)
-			return trial, err
-		})
-		return command, nil
-	}, options)
-	done.Warnings = append(done.Warnings, warnings...)
+	done, err := r.commit(t.Operations, options)
+	done.Warnings = append(done.Warnings, t.Warnings...)
 	if err != nil || !done.isStored() {
-		return done.pendingResponse(), locateOperation(err, ops)
+		return done.pendingResponse(), t.Locate(err)
 	}
 	out := response.Transaction{Revision: done.Revision, Results: []response.OperationResult{}, Running: done.running, Warnings: done.Warnings}
 	for i, op := range ops {
@@ -73,10 +58,63 @@ func postTransaction(r *request) (*rest.Response, error) {
 	return &rest.Response{Status: http.StatusOK, Body: out, Revision: done.Revision}, nil
 }
 
+// A Transaction is the decoded body of POST /v2/transactions.
+type Transaction struct {
+	Children pipeline.ChildLists
+	Warnings []string // from the last call of Operations
+
+	ops     []intent.Op
+	updates map[int]*update // by index in ops
+}
+
+// ParseTransaction decodes a JSON body as a node with the given state would for an admin.
+func ParseTransaction(data []byte, set *state.Set) (*Transaction, error) {
+	doc, err := openapi.Load()
+	if err != nil {
+		return nil, err
+	}
+	body, err := rest.DecodeBody(data, manifest.DecodeJSON, rest.DefaultConfig().MaxBody)
+	if err != nil {
+		return nil, err
+	}
+	return newTransaction(codec.Decoder{Document: doc}, body, set, func(intent.Path) bool { return true })
+}
+
+func newTransaction(decoder codec.Decoder, body any, set *state.Set, canRead func(intent.Path) bool) (*Transaction, error) {
+	codec.RestoreKeys(set, body, canRead)
+	ops, updates, err := decodeTransaction(decoder, body)
+	if err != nil {
+		return nil, err
+	}
+	for i, op := range ops {
+		if set.Get(op.Path) != nil && op.Path.Kind() != intent.KindGeneratorResult {
+			ops[i].State = nil // it counts only for a new object, and takes the role admin
+		}
+	}
+	children, err := decodeChildLists(body, ops)
+	return &Transaction{Children: children, ops: ops, updates: updates}, err
+}
+
+// Operations implements [pipeline.Operations].
+func (t *Transaction) Operations(set *state.Set) (command rules.Command, err error) {
+	command.Kind = rules.Transact
+	if command.Ops, t.Warnings, err = resolveUpdates(set, t.ops, t.updates); err != nil || len(t.updates) == 0 {
+		return command, err
+	}
+	preferRolloutContent(set, command.Ops, func(staged *state.Set) ([]intent.Op, error) {
+		trial, _, err := resolveUpdates(staged, t.ops, t.updates)
+		return trial, err
+	})
+	return command, nil
+}
+
+// Locate makes an error of the pipeline name the rejected operation.
+func (t *Transaction) Locate(err error) error { return locateOperation(err, t.ops) }
+
 // decodeTransaction reads all operations. Those that are updates have no object yet. The error has everything that is wrong with
 // the form of their bodies, or else everything that is wrong with the values.
-func (a *API) decodeTransaction(body any) ([]intent.Op, map[int]*update, error) {
-	if violations := a.decoder.Document.Check("Transaction", body); len(violations) > 0 {
+func decodeTransaction(decoder codec.Decoder, body any) ([]intent.Op, map[int]*update, error) {
+	if violations := decoder.Document.Check("Transaction", body); len(violations) > 0 {
 		return nil, nil, problem.Malformed(violations...)
 	}
 	list := body.(map[string]any)["operations"].([]any)
@@ -87,7 +125,7 @@ func (a *API) decodeTransaction(body any) ([]intent.Op, map[int]*update, error) 
 	updates := map[int]*update{}
 	var form, values []field.Violation
 	for i, item := range list {
-		op, u, err := a.decodeOperation(item.(map[string]any))
+		op, u, err := decodeOperation(decoder, item.(map[string]any))
 		ops = append(ops, op)
 		if u != nil {
 			updates[i] = u
@@ -112,14 +150,18 @@ func (a *API) decodeTransaction(body any) ([]intent.Op, map[int]*update, error) 
 	case len(form) > 0:
 		return nil, nil, problem.Malformed(form...)
 	case len(values) > 0:
-		return nil, nil, problem.New(http.StatusUnprocessableEntity, "the transaction has invalid objects", values...)
+		return nil, nil, invalidObjects(values)
 	}
 	return ops, updates, nil
 }
 
+func invalidObjects(violations []field.Violation) error {
+	return problem.New(http.StatusUnprocessableEntity, "the transaction has invalid objects", violations...)
+}
+
 // decodeOperation reads one operation, which the schema allows. The fields of its errors
 // are relative to the operation.
-func (a *API) decodeOperation(item map[string]any) (intent.Op, *update, error) {
+func decodeOperation(decoder codec.Decoder, item map[string]any) (intent.Op, *update, error) {
 	op := intent.Op{Method: intent.Method(item["method"].(string))}
 	ifNoneMatch, _ := item["ifNoneMatch"].(string)
 	op.Cascade, _ = item["cascade"].(bool)
@@ -134,7 +176,7 @@ func (a *API) decodeOperation(item map[string]any) (intent.Op, *update, error) {
 		return op, nil, problem.Malformed(field.Violation{Field: "/ifNoneMatch", Message: err.Error()})
 	}
 	text := item["path"].(string)
-	if u, err := a.newUpdate(op.Method, text, item["body"]); u != nil || err != nil {
+	if u, err := newUpdate(decoder, op.Method, text, item["body"]); u != nil || err != nil {
 		if err != nil {
 			return op, nil, inMember("/body", err)
 		}
@@ -175,7 +217,7 @@ func (a *API) decodeOperation(item map[string]any) (intent.Op, *update, error) {
 	default:
 		return op, nil, problem.Malformed(field.Violation{Field: "/method", Message: "is not one of POST, PUT, DELETE"})
 	}
-	op.Object, err = a.decoder.DecodeObject(kind, path, isCollection, body)
+	op.Object, err = decoder.DecodeObject(kind, path, isCollection, body)
 	if op.Object != nil {
 		op.Path = op.Object.Path
 	}

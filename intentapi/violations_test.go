@@ -32,12 +32,10 @@ func problemJSON(status int, detail string, errors ...string) any {
 const shapeDetail = "the request is not well-formed"
 
 // TestInvalidInput sends invalid requests, compares the whole problem, and checks that
-// nothing was stored. The offline API must give the same problems.
+// nothing was stored.
 func TestInvalidInput(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	offline := s.startOffline()
-	offline.fleet()
 	spec := func(s string) string { return `{"metadata":{"name":"x"},"spec":` + s + `}` }
 	resources := tgPath + "/istio-resources"
 	raw := func(resource string) string {
@@ -153,7 +151,6 @@ func TestInvalidInput(t *testing.T) {
 			before := s.store.Set()
 			r := s.do(c.method, c.path, c.body, c.headers...)
 			diff(t, "problem", c.want, r.problem(t))
-			diff(t, "offline problem", c.want, offline.do(c.method, c.path, c.body, c.headers...).problem(t))
 			if s.store.Set() != before {
 				t.Errorf("the store went from revision %s to %s", before.Revision(), s.store.Set().Revision())
 			}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/problem"
 )
 
 // The most that one transaction takes.
@@ -78,9 +79,14 @@ func Transactions(ops []Operation) []*Transaction {
 // Len is the number of operations.
 func (t *Transaction) Len() int { return len(t.operations) }
 
-// body is the transaction as the body of a request.
-func (t *Transaction) body() []byte {
+// Body is the transaction as the body of a request.
+func (t *Transaction) Body() []byte {
 	return []byte(transactionHead + t.encoded.String() + transactionTail)
+}
+
+// Problem returns a rejection of the transaction as an error that names places in the user's files.
+func (t *Transaction) Problem(p *problem.Problem) *Problem {
+	return &Problem{Problem: *p, locate: t.locate}
 }
 
 // locate is the transaction's [Locator]: it finds /operations/3/body/spec/port in

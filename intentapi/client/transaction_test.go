@@ -29,8 +29,8 @@ func TestTransactions(t *testing.T) {
 			var got []int
 			for _, tx := range Transactions(c.ops) {
 				got = append(got, len(tx.operations))
-				if !json.Valid(tx.body()) || len(tx.body()) > maxBodyBytes {
-					t.Errorf("the body of %d bytes is not JSON or too large", len(tx.body()))
+				if !json.Valid(tx.Body()) || len(tx.Body()) > maxBodyBytes {
+					t.Errorf("the body of %d bytes is not JSON or too large", len(tx.Body()))
 				}
 			}
 			if diff := cmp.Diff(c.want, got); diff != "" {

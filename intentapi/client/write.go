@@ -35,7 +35,7 @@ func (c *Client) Preview(ctx context.Context, t *Transaction) (*response.Preview
 }
 
 func (c *Client) transact(ctx context.Context, t *Transaction, dryRun bool) (WriteResult, error) {
-	result, err := c.write(ctx, Request{Method: http.MethodPost, Path: "/v2/transactions", Body: t.body()}, WriteOptions{DryRun: dryRun, Confirm: t.Confirm, Rollout: t.Rollout})
+	result, err := c.write(ctx, Request{Method: http.MethodPost, Path: "/v2/transactions", Body: t.Body()}, WriteOptions{DryRun: dryRun, Confirm: t.Confirm, Rollout: t.Rollout})
 	return result, withPlaces(err, t.locate)
 }
 

@@ -119,7 +119,7 @@ func (a *applier) run(cmd *cobra.Command, conn *cli.Connection) error {
 
 // apply sends all documents, and prints the result of each as soon as it is known.
 func (a *applier) apply(ctx context.Context, docs []documents.Document) error {
-	ops, parts, unchanged, err := a.plan(ctx, docs)
+	ops, parts, unchanged, err := a.plan(ctx, docs, a.client.Exists)
 	if err != nil {
 		return err
 	}
@@ -177,7 +177,7 @@ func (a *applier) wasOvertaken(ctx context.Context, ops []client.Operation) bool
 
 // plan sorts the documents into operations on whole objects, those on parts of objects,
 // which must follow them, and objects that stay as they are.
-func (a *applier) plan(ctx context.Context, docs []documents.Document) (ops, parts []client.Operation, unchanged []cli.Change, err error) {
+func (a *applier) plan(ctx context.Context, docs []documents.Document, isStored func(context.Context, intent.Path) (bool, error)) (ops, parts []client.Operation, unchanged []cli.Change, err error) {
 	isDescribed, hasParts := map[intent.Path]bool{}, map[intent.Path]bool{}
 	for _, d := range docs {
 		hasParts[d.Path] = hasParts[d.Path] || d.Part != ""
@@ -198,7 +198,7 @@ func (a *applier) plan(ctx context.Context, docs []documents.Document) (ops, par
 				continue // another document has the whole object, or says the same
 			}
 			isDescribed[d.Path] = true
-			exists, err := a.client.Exists(ctx, d.Path)
+			exists, err := isStored(ctx, d.Path)
 			if err != nil {
 				return nil, nil, nil, err
 			}

@@ -16,8 +16,8 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/cmd/internal/documents"
-	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/intentapi/client"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/lint"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
@@ -25,12 +25,11 @@ import (
 // maxRefusals bounds how often the documents are applied. A server names only the first conflict of a transaction.
 const maxRefusals = 50
 
-// A validator has no rules of its own. It sends the requests of apply to an [intentapi.Offline], and
+// A validator has no rules of its own. It sends the transactions of apply to a [memoryStore], and
 // after each refusal sends them again without the refused document.
 type validator struct {
 	validationReport
-	api    *intentapi.Offline
-	client *client.Client
+	store memoryStore
 
 	docs     []documents.Document // without the refused ones
 	refused  []documents.Document
@@ -39,11 +38,7 @@ type validator struct {
 
 // validate checks documents. readErr names the other documents of the input, which could not be parsed.
 func validate(ctx context.Context, docs []documents.Document, readErr error) (*validationReport, error) {
-	api, err := intentapi.NewOffline()
-	if err != nil {
-		return nil, err
-	}
-	v := &validator{api: api, client: client.NewForHandler(api), isUnread: readErr != nil}
+	v := &validator{store: memoryStore{state.NewSet()}, isUnread: readErr != nil}
 	if v.isUnread {
 		v.errors = strings.Split(readErr.Error(), "\n")
 	}
@@ -88,7 +83,7 @@ func (v *validator) addDocument(ctx context.Context, d documents.Document) error
 	if d.Action == documents.PostPart {
 		op.Method = intent.Create
 	}
-	_, err := v.client.Preview(ctx, client.Transactions([]client.Operation{op})[0])
+	_, err := v.store.submit(ctx, client.Transactions([]client.Operation{op})[0], true)
 	refusal, isRefusal := errors.AsType[*client.Problem](err)
 	switch {
 	case err == nil, client.IsNotFound(err), client.HasStatus(err, http.StatusConflict): // it needs other objects
@@ -103,24 +98,23 @@ func (v *validator) addDocument(ctx context.Context, d documents.Document) error
 
 // apply writes the documents to an empty store. After a refusal, it takes the refused documents out.
 func (v *validator) apply(ctx context.Context, assumed *assumptions) (isAccepted bool, err error) {
-	v.api.Reset()
-	a := applier{sender: sender{client: v.client}, replaced: newReplacements(assumed.applicable)}
-	ops, parts, _, err := a.plan(ctx, slices.Concat(assumed.standIns, assumed.applicable))
+	v.store.set = state.NewSet()
+	a := applier{replaced: newReplacements(assumed.applicable)}
+	ops, parts, _, err := a.plan(ctx, slices.Concat(assumed.standIns, assumed.applicable), v.store.exists)
 	if err != nil {
 		return false, err
 	}
 	ops = append(a.replaced.keepTogether(ops), parts...)
 	var warnings []string
 	for _, t := range client.Transactions(ops) {
-		t.Confirm = "true" // an earlier transaction is no state that anybody relies on
-		written, err := v.client.Apply(ctx, t)
+		more, err := v.store.submit(ctx, t, false)
 		if refusal, ok := errors.AsType[*client.Problem](err); ok && refusal.Status < http.StatusInternalServerError {
 			v.refuseTransaction(refusal, ops[:t.Len()], assumed)
 			return false, nil
 		} else if err != nil {
 			return false, err
 		}
-		ops, warnings = ops[t.Len():], append(warnings, written.Warnings...)
+		ops, warnings = ops[t.Len():], append(warnings, more...)
 	}
 	v.warnings = slices.DeleteFunc(warnings, assumed.isMentionedIn)
 	return true, nil
@@ -232,7 +226,7 @@ func (v *validator) addWarnings(ctx context.Context, assumed *assumptions) error
 			byPath[d.Path] = d
 		}
 	}
-	set := v.api.Set()
+	set := v.store.set
 	for p, d := range byPath {
 		if o := set.Get(p); o != nil && p.Kind() == intent.KindGroup {
 			v.checkAccounts(d, o.Spec.(*intent.GroupSpec))

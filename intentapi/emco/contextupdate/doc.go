@@ -5,7 +5,7 @@
 // orchestrator installs the apps of a deployment intent group, it calls the service
 // contextupdate with the id of an app context. The [Server] reads the context from the
 // orchestrator's etcd. It says on which clusters each app will run, which Meshwright stores
-// as the group's placements: the server writes them through the REST API,
+// as the group's placements: the server writes them through the write pipeline,
 // in the name of whoever called, and then the group's traffic intents have effect
 // there. Before the apps are uninstalled, the server removes the placements again.
 package contextupdate

@@ -4,139 +4,108 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
+	"maps"
 	"reflect"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
-// group is a deployment intent group in the REST API.
-type group struct {
-	Metadata intent.Metadata  `json:"metadata"`
-	Spec     intent.GroupSpec `json:"spec"`
-}
+// A placementFunc returns the placements that a group should have. stored is nil if the group does not exist.
+type placementFunc func(set *state.Set, group intent.Path, stored *intent.GroupSpec) ([]intent.Placement, error)
 
 // placementChange is a change of where the apps of a group run.
-type placementChange struct {
-	path     intent.Path
-	old, new []intent.Placement
-	group    group // as it is now
+type placementChange struct{ old, new []intent.Placement }
+
+// place sets the placements of groups in one write, and returns the changes. It asks for no confirmation,
+// because the orchestrator moves the apps itself and has no way to confirm.
+func place(ctx context.Context, groups []intent.Path, desired placementFunc) (map[intent.Path]placementChange, error) {
+	changes := map[intent.Path]placementChange{}
+	err := callOf(ctx).UpdateGroups(ctx, groups, func(set *state.Set, path intent.Path) (*intent.Object, error) {
+		delete(changes, path) // from an earlier attempt
+		stored := set.Get(path)
+		if stored == nil {
+			_, err := desired(set, path, nil)
+			return nil, err
+		}
+
+		spec := *stored.Spec.(*intent.GroupSpec)
+		placements, err := desired(set, path, &spec)
+		if err != nil || samePlacements(placements, spec.Placements) {
+			return nil, err
+		}
+		changes[path] = placementChange{old: spec.Placements, new: placements}
+		spec.Placements = placements
+		return &intent.Object{Path: path, Metadata: stored.Metadata, Spec: &spec}, nil
+	})
+	return changes, err
 }
 
-// planPlacements returns the change that makes a group's placements match an app
-// context. There is none if they are the same.
-func (a *api) planPlacements(ctx context.Context, app *appContext) ([]*placementChange, error) {
-	path := app.group.Path()
-	var g group
-	if err := a.call(ctx, http.MethodGet, string(path), nil, &g); isNotFound(err) {
-		return nil, fmt.Errorf("there is no %s in Meshwright: create it there, with its traffic intents, before you instantiate it", path)
-	} else if err != nil {
-		return nil, err
-	}
-	if g.Spec.Namespace != app.namespace {
-		return nil, fmt.Errorf("the orchestrator installs the apps in the namespace %q, but in Meshwright %s has the namespace %q: change its spec.namespace", app.namespace, path, g.Spec.Namespace)
-	}
-	return planChange(path, g, app.placements), nil
+func samePlacements(a, b []intent.Placement) bool {
+	return len(a)+len(b) == 0 || reflect.DeepEqual(a, b)
 }
 
-// planRemoval returns the change that leaves a group without placements. There is none
-// if it has none, or does not exist.
-func (a *api) planRemoval(ctx context.Context, app *appContext) ([]*placementChange, error) {
-	var g group
-	if err := a.call(ctx, http.MethodGet, string(app.group.Path()), nil, &g); isNotFound(err) {
-		return nil, nil
-	} else if err != nil {
-		return nil, err
+// desiredPlacements is the [placementFunc] for the group of an app context.
+func (app *appContext) desiredPlacements(_ *state.Set, group intent.Path, stored *intent.GroupSpec) ([]intent.Placement, error) {
+	if stored == nil {
+		return nil, intent.Errorf(intent.NotFound, "there is no %s in Meshwright: create it there, with its traffic intents, before you instantiate it", group)
 	}
-	return planChange(app.group.Path(), g, nil), nil
-}
+	if stored.Namespace != app.namespace {
+		return nil, intent.Errorf(intent.Conflict, "the orchestrator installs the apps in the namespace %q, but in Meshwright %s has the namespace %q: change its spec.namespace", app.namespace, group, stored.Namespace)
+	}
 
-func planChange(path intent.Path, g group, placements []intent.Placement) []*placementChange {
+	placements := slices.Clone(app.placements)
 	for i := range placements { // the context does not have the names and data planes of the placements
-		if k := slices.IndexFunc(g.Spec.Placements, func(p intent.Placement) bool { return p.App == placements[i].App }); k >= 0 {
-			placements[i].PlacementIntent, placements[i].DataPlane = g.Spec.Placements[k].PlacementIntent, g.Spec.Placements[k].DataPlane
+		if k := slices.IndexFunc(stored.Placements, func(p intent.Placement) bool { return p.App == placements[i].App }); k >= 0 {
+			placements[i].PlacementIntent, placements[i].DataPlane = stored.Placements[k].PlacementIntent, stored.Placements[k].DataPlane
 		}
 	}
-	if len(placements) == len(g.Spec.Placements) && (len(placements) == 0 || reflect.DeepEqual(placements, g.Spec.Placements)) {
-		return nil
-	}
-	return []*placementChange{{path: path, old: g.Spec.Placements, new: placements, group: g}}
+	return placements, nil
 }
 
-func isNotFound(err error) bool {
-	var p *problem.Problem
-	return errors.As(err, &p) && p.Status == http.StatusNotFound
+func noPlacements(*state.Set, intent.Path, *intent.GroupSpec) ([]intent.Placement, error) {
+	return nil, nil
 }
 
 // checkTrafficGroup returns an error if a group does not have the traffic group intent
 // that the orchestrator names.
-func (a *api) checkTrafficGroup(ctx context.Context, app *appContext, name string) error {
-	path := string(app.group.Path()) + "/traffic-group-intents/" + name
-	if _, _, err := intent.ParsePath(path); err != nil {
-		return err
-	}
-	err := a.call(ctx, http.MethodGet, path, nil, nil)
-	if isNotFound(err) {
-		return fmt.Errorf("there is no %s in Meshwright: create it there, or correct its name in the intents of the deployment intent group", path)
+func checkTrafficGroup(set *state.Set, group intent.Path, name string) error {
+	path, _, err := intent.ParsePath(string(group) + "/traffic-group-intents/" + name)
+	if err == nil && set.Get(path) == nil {
+		return intent.Errorf(intent.NotFound, "there is no %s in Meshwright: create it there, or correct its name in the intents of the deployment intent group", path)
 	}
 	return err
-}
-
-// operation is one of a transaction.
-type operation struct {
-	Method  string      `json:"method"`
-	Path    intent.Path `json:"path"`
-	Body    group       `json:"body"`
-	IfMatch string      `json:"ifMatch"`
-}
-
-// commit carries out changes together, or none if a group was changed since it was read.
-func (a *api) commit(ctx context.Context, changes []*placementChange) error {
-	if len(changes) == 0 {
-		return nil
-	}
-	var body struct {
-		Operations []operation `json:"operations"`
-	}
-	for _, c := range changes {
-		c.group.Spec.Placements = c.new
-		body.Operations = append(body.Operations, operation{http.MethodPut, c.path, c.group, c.group.Metadata.ResourceVersion})
-	}
-	var done response.Transaction
-	// The orchestrator has moved the apps itself, and has no way to confirm that.
-	if err := a.call(ctx, http.MethodPost, "/v2/transactions?confirm=true", body, &done); err != nil {
-		return err
-	}
-	for i, c := range changes {
-		c.group.Metadata = done.Results[i].Object.Metadata
-	}
-	return nil
 }
 
 // undoTimeout bounds the time to undo a change, also when the caller waits no longer.
 const undoTimeout = 5 * time.Second
 
-// undo gives the groups the placements back that they had before commit.
-func (a *api) undo(ctx context.Context, changes []*placementChange) error {
+// undo reverts changes, unless somebody else has changed the same placements since.
+func undo(ctx context.Context, changes map[intent.Path]placementChange) error {
+	if len(changes) == 0 {
+		return nil
+	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), undoTimeout)
 	defer cancel()
-	for _, c := range changes {
-		c.old, c.new = c.new, c.old
-	}
-	return a.commit(ctx, changes)
+	_, err := place(ctx, slices.Sorted(maps.Keys(changes)), func(_ *state.Set, group intent.Path, stored *intent.GroupSpec) ([]intent.Placement, error) {
+		if stored == nil || !samePlacements(stored.Placements, changes[group].new) {
+			return nil, intent.Errorf(intent.Conflict, "another write has changed the placements of %s", group)
+		}
+		return changes[group].old, nil
+	})
+	return err
 }
 
 // describeDelivery waits until the configuration of a group is generated, and says how
 // far its delivery has come. It returns an error if a cluster does not get all of it.
-func (a *api) describeDelivery(ctx context.Context, app *appContext) (string, error) {
+func describeDelivery(ctx context.Context, app *appContext) (string, error) {
 	path := app.group.Path()
-	var report response.IntentStatus
-	if err := a.call(ctx, http.MethodGet, string(path)+"/status", nil, &report); err != nil {
+	report, err := callOf(ctx).GroupStatus(ctx, path)
+	if err != nil {
 		return "", err
 	}
 	if report.Deleted != nil {

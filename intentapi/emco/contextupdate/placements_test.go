@@ -7,9 +7,9 @@ import (
 )
 
 func TestUpdateKeepsDataPlane(t *testing.T) {
-	var g group
-	g.Spec.Placements = []intent.Placement{{App: "cart", DataPlane: intent.Ambient}}
-	if changes := planChange("", g, []intent.Placement{{App: "cart"}}); len(changes) > 0 {
-		t.Errorf("the placements become %+v", changes[0].new)
+	stored := &intent.GroupSpec{Placements: []intent.Placement{{App: "cart", DataPlane: intent.Ambient}}}
+	app := &appContext{placements: []intent.Placement{{App: "cart"}}}
+	if got, err := app.desiredPlacements(nil, "", stored); err != nil || !samePlacements(got, stored.Placements) {
+		t.Errorf("the placements become %+v, error %v", got, err)
 	}
 }

@@ -16,13 +16,16 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/meshwright/meshwright/api/contextupdatepb"
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/problem"
+	"github.com/meshwright/meshwright/intentapi"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/unarystream"
 )
 
 // Config configures a Server. All fields are required.
 type Config struct {
-	API        http.Handler // the REST API of this node
+	API        *intentapi.API
 	Etcd       Etcd
 	Logger     *slog.Logger
 	Registerer prometheus.Registerer
@@ -56,8 +59,16 @@ func NewServer(c Config) http.Handler {
 	c.Registerer.MustRegister(s.calls)
 	server := grpc.NewServer(grpc.MaxRecvMsgSize(maxMessage), grpc.StreamInterceptor(s.intercept))
 	contextupdatepb.RegisterContextupdateServer(unarystream.Registrar{Server: server}, s)
-	return http.MaxBytesHandler(server, 2*maxMessage) // as an http.Handler, gRPC buffers the whole body
+	withCall := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		server.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), callKey{}, intentapi.Call{API: c.API, Request: r})))
+	})
+	return http.MaxBytesHandler(withCall, 2*maxMessage) // as an http.Handler, gRPC buffers the whole body
 }
+
+type callKey struct{}
+
+// callOf returns the call that a handler's context belongs to.
+func callOf(ctx context.Context) intentapi.Call { return ctx.Value(callKey{}).(intentapi.Call) }
 
 // intercept authenticates a call before its request is decompressed or decoded, and bounds the calls that
 // are served at the same time. A panic becomes an error, and its stack goes to the log.
@@ -70,7 +81,7 @@ func (s *Server) intercept(receiver any, stream grpc.ServerStream, info *grpc.St
 		}
 	}()
 
-	if err := newAPI(ctx, s.API).call(ctx, http.MethodGet, "/v2/", nil, nil); err != nil {
+	if err := callOf(ctx).Authenticate(ctx); err != nil {
 		_, text, failure := s.finish(ctx, path.Base(info.FullMethod), "", "", err)
 		return cmp.Or(failure, status.Error(codes.FailedPrecondition, text))
 	}
@@ -136,85 +147,69 @@ func (s *Server) finish(ctx context.Context, method, id, text string, err error)
 	return false, text, failure
 }
 
-// open returns the REST API for a caller, and an app context.
-func (s *Server) open(ctx context.Context, id string) (*api, *appContext, error) {
-	a := newAPI(ctx, s.API)
-	app, err := s.Etcd.readAppContext(ctx, id)
-	return a, app, err
-}
-
 func (s *Server) update(ctx context.Context, req *contextupdatepb.ContextUpdateRequest) (string, error) {
-	a, app, err := s.open(ctx, req.GetAppContext())
+	app, err := s.Etcd.readAppContext(ctx, req.GetAppContext())
 	if err != nil {
 		return "", err
 	}
-	changes, err := a.planPlacements(ctx, app)
+	groups, err := s.affectedGroups(ctx, app, req.GetUpdateFromAppContext())
 	if err != nil {
 		return "", err
 	}
-	if err := a.checkTrafficGroup(ctx, app, req.GetIntentName()); err != nil {
-		return "", err
-	}
-	migrated, err := s.planMigration(ctx, a, app, req.GetUpdateFromAppContext())
+	changes, err := place(ctx, groups, func(set *state.Set, group intent.Path, stored *intent.GroupSpec) ([]intent.Placement, error) {
+		if group != app.group.Path() { // the apps migrate away from it
+			return nil, nil
+		}
+		placements, err := app.desiredPlacements(set, group, stored)
+		return placements, cmp.Or(err, checkTrafficGroup(set, group, req.GetIntentName()))
+	})
 	if err != nil {
 		return "", err
 	}
-	changes = append(changes, migrated...)
-	if err := a.commit(ctx, changes); err != nil {
-		return "", err
-	}
-	text, err := a.describeDelivery(ctx, app)
+	text, err := describeDelivery(ctx, app)
 	if err == nil {
 		return text, nil
 	}
-	if undoErr := a.undo(ctx, changes); undoErr != nil {
+	if undoErr := undo(ctx, changes); undoErr != nil {
 		err = fmt.Errorf("%w; and the group's placements can't be restored: %w", err, undoErr)
 	}
 	return "", err
 }
 
-// planMigration returns the change that withdraws the group of an earlier app context, if
-// the apps migrate from that group to the one of app. The orchestrator does not terminate
-// the earlier context. If there is none, it says "<nil>".
-func (s *Server) planMigration(ctx context.Context, a *api, app *appContext, earlier string) ([]*placementChange, error) {
+// affectedGroups returns the group of app, and the group of an earlier app context if the apps migrate from there.
+// The orchestrator does not terminate the earlier context. If there is none, it says "<nil>".
+func (s *Server) affectedGroups(ctx context.Context, app *appContext, earlier string) ([]intent.Path, error) {
+	groups := []intent.Path{app.group.Path()}
 	if !contextID.MatchString(earlier) {
-		return nil, nil
+		return groups, nil
 	}
 	old, err := s.Etcd.readAppContext(ctx, earlier)
 	if errors.Is(err, errNoAppContext) || err == nil && old.group == app.group {
-		return nil, nil
+		return groups, nil
 	}
 	if err != nil {
 		return nil, err
 	}
-	return a.planRemoval(ctx, old)
+	return append(groups, old.group.Path()), nil
 }
 
 func (s *Server) confirm(ctx context.Context, id string) (string, error) {
-	a, app, err := s.open(ctx, id)
+	app, err := s.Etcd.readAppContext(ctx, id)
 	if err != nil {
 		return "", err
 	}
-	changes, err := a.planPlacements(ctx, app)
-	if err != nil {
+	if _, err := place(ctx, []intent.Path{app.group.Path()}, app.desiredPlacements); err != nil {
 		return "", err
 	}
-	if err := a.commit(ctx, changes); err != nil {
-		return "", err
-	}
-	return a.describeDelivery(ctx, app)
+	return describeDelivery(ctx, app)
 }
 
 func (s *Server) terminate(ctx context.Context, id string) (string, error) {
-	a, app, err := s.open(ctx, id)
+	app, err := s.Etcd.readAppContext(ctx, id)
 	if err != nil {
 		return "", err
 	}
-	changes, err := a.planRemoval(ctx, app)
-	if err != nil {
-		return "", err
-	}
-	if err := a.commit(ctx, changes); err != nil {
+	if _, err := place(ctx, []intent.Path{app.group.Path()}, noPlacements); err != nil {
 		return "", err
 	}
 	return string(app.group.Path()) + " has no placements any more, so its traffic intents have no effect", nil

@@ -10,7 +10,9 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -234,7 +236,13 @@ func TestRefusals(t *testing.T) {
 // every client of the REST API.
 func TestCredentials(t *testing.T) {
 	authority := accesstest.NewAuthority(t)
+	log, err := os.Create(filepath.Join(t.TempDir(), "log"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = log.Close() })
 	f := startFleet(t, func(c *node.Config) {
+		c.LogOutput = log
 		c.RESTCert, c.RESTKey = authority.ServerFiles()
 		c.RESTClientCA, c.Admin = authority.CAFile, "admin"
 	})
@@ -247,7 +255,11 @@ func TestCredentials(t *testing.T) {
 	f.createIntents("blue")
 	f.put("/v2/projects/shop", `{"clusters":["*"],"namespaces":["shop"]}`)
 	f.put("/v2/role-bindings/emco", `{"role":"editor","subjects":[{"user":"emco"}],"project":"shop"}`)
-	for name, want := range map[string]codes.Code{"": codes.Unauthenticated, "stranger": codes.PermissionDenied, "emco": codes.OK} {
+	f.put("/v2/role-bindings/viewer", `{"role":"viewer","subjects":[{"user":"viewer"}],"project":"shop"}`)
+	f.put("/v2/role-bindings/neighbor", `{"role":"editor","subjects":[{"user":"neighbor"}],"project":"bank"}`)
+	for name, want := range map[string]codes.Code{
+		"": codes.Unauthenticated, "stranger": codes.PermissionDenied, "viewer": codes.PermissionDenied, "neighbor": codes.PermissionDenied, "emco": codes.OK,
+	} {
 		config := &tls.Config{RootCAs: authority.Pool}
 		if name != "" {
 			config.Certificates = []tls.Certificate{certificate(name)}
@@ -270,6 +282,23 @@ func TestCredentials(t *testing.T) {
 	}
 	if _, history := f.call("GET", groupsURL+"blue/history", ""); !strings.Contains(history, `"emco"`) {
 		t.Errorf("the history of the group does not name the orchestrator: %s", history)
+	}
+
+	var audited []string
+	for line := range strings.Lines(testfile.Read(t, log.Name())) {
+		var entry struct {
+			Message, Path, By string
+			Status            int
+			Changes           []string
+		}
+		if json.Unmarshal([]byte(line), &entry) == nil && entry.Message == "audit" && entry.Path == "/contextupdate/UpdateAppContext" {
+			audited = append(audited, fmt.Sprintf("%d %s %v", entry.Status, entry.By, entry.Changes))
+		}
+	}
+	slices.Sort(audited)
+	want := []string{"200 emco [PUT " + groupsURL + "blue]", "401  []", "403 neighbor []", "403 stranger []", "403 viewer []"}
+	if !slices.Equal(audited, want) {
+		t.Errorf("the audit log has %q, want %q", audited, want)
 	}
 }
 

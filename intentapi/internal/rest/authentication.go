@@ -20,7 +20,7 @@ var crossOriginProtection = http.NewCrossOriginProtection()
 
 // authenticate finds out who is calling.
 func (r *Request) authenticate() error {
-	req := r.Gin.Request
+	req := r.received
 	if crossOriginProtection.Check(req) != nil {
 		return problem.New(http.StatusForbidden, "the request comes from a web page of another site: only pages of this server may write")
 	}
@@ -43,14 +43,13 @@ func (r *Request) authenticate() error {
 		return problem.Unavailable(5, err.Error())
 	}
 	if err != nil {
-		challenge := `Bearer realm="meshwright"`
+		r.challenge = `Bearer realm="meshwright"`
 		if err != access.ErrNoCredential {
-			challenge += `, error="invalid_token"`
+			r.challenge += `, error="invalid_token"`
 		}
 		if r.Route.BasicAuth { // registry clients take the realm of Bearer for a URL
-			challenge = `Basic realm="meshwright"`
+			r.challenge = `Basic realm="meshwright"`
 		}
-		r.Gin.Header("WWW-Authenticate", challenge)
 		return problem.New(http.StatusUnauthorized, err.Error())
 	}
 	r.Caller = caller

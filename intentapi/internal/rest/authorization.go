@@ -40,9 +40,9 @@ func (r *Request) RequireAdmin() error {
 // routeRequirement returns the roles that allow the request, for the project or cluster
 // in its path.
 func (r *Request) routeRequirement() intent.RoleRequirement {
-	needed := intent.RoleRequirement{Roles: r.allowedRoles(r.Route.Method, r.Route.Template), Project: r.Gin.Param("project")}
-	if cluster := r.Gin.Param("cluster"); cluster != "" {
-		needed.Cluster = r.Gin.Param("provider") + "/" + cluster
+	needed := intent.RoleRequirement{Roles: r.allowedRoles(r.Route.Method, r.Route.Template), Project: r.params.ByName("project")}
+	if cluster := r.params.ByName("cluster"); cluster != "" {
+		needed.Cluster = r.params.ByName("provider") + "/" + cluster
 	}
 	return needed
 }

@@ -38,10 +38,18 @@ func (r *Request) ReadBody() (any, error) {
 	if isYAML {
 		decode = r.decodeYAML
 	}
+	return DecodeBody(data, decode, r.server.MaxBody)
+}
+
+// DecodeBody decodes a body of at most limit bytes. Its errors are problems of status 400 and 413.
+func DecodeBody(data []byte, decode func([]byte) (any, error), limit int64) (any, error) {
+	if int64(len(data)) > limit {
+		return nil, bodyTooLarge(limit)
+	}
 	value, err := decode(data)
 	switch {
 	case errors.Is(err, manifest.ErrTooLarge):
-		return nil, bodyTooLarge(r.server.MaxBody)
+		return nil, bodyTooLarge(limit)
 	case err != nil && !errors.As(err, new(*problem.Problem)):
 		return nil, problem.New(http.StatusBadRequest, "the body "+err.Error())
 	case err != nil:

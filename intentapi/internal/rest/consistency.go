@@ -13,7 +13,7 @@ import (
 // current one. With ?consistency=linearizable it first waits for everything that is
 // committed, and with ?minRevision=N for that revision.
 func (r *Request) waitForSet() error {
-	switch v := r.Gin.Query("consistency"); v {
+	switch v := r.query.Get("consistency"); v {
 	case "", "local":
 	case "linearizable":
 		if err := r.Barrier(); err != nil {

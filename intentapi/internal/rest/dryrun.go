@@ -12,7 +12,7 @@ import (
 
 // IsDryRun reports whether the request has dryRun=true, and its route takes that parameter.
 func (r *Request) IsDryRun() bool {
-	return r.Gin.Query("dryRun") == "true" && slices.Contains(r.server.document.Operation(r.Route.Method, r.Route.Template).Query, "dryRun")
+	return r.query.Get("dryRun") == "true" && slices.Contains(r.server.document.Operation(r.Route.Method, r.Route.Template).Query, "dryRun")
 }
 
 // allowedRoles returns the roles that allow an operation of the OpenAPI document in this request.

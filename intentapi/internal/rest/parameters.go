@@ -29,7 +29,7 @@ func (r *Request) FillPath(template string) (intent.Path, error) {
 		if !strings.HasPrefix(s, "{") {
 			continue
 		}
-		segments[i] = r.Gin.Param(strings.Trim(s, "{}"))
+		segments[i] = r.params.ByName(strings.Trim(s, "{}"))
 		if msg := field.CheckName(segments[i]); msg != "" {
 			return "", problem.New(http.StatusBadRequest, "path segment "+s+": "+msg)
 		}
@@ -46,7 +46,7 @@ func CollectionTemplate(k intent.Kind) string {
 // checkQuery refuses query parameters that the OpenAPI document does not have for the
 // route, and repeated ones: a write with a misspelled dryRun must not be carried out.
 func (r *Request) checkQuery() error {
-	query, err := url.ParseQuery(r.Gin.Request.URL.RawQuery)
+	query, err := url.ParseQuery(r.received.URL.RawQuery)
 	if err != nil {
 		return problem.New(http.StatusBadRequest, "the query string can't be read: "+err.Error())
 	}
@@ -69,7 +69,7 @@ func (r *Request) checkQuery() error {
 
 // BoolParameter reads a query parameter that is true or false; false if it is absent.
 func (r *Request) BoolParameter(name string) (bool, error) {
-	switch v := r.Gin.Query(name); v {
+	switch v := r.query.Get(name); v {
 	case "", "false":
 		return false, nil
 	case "true":
@@ -82,11 +82,10 @@ func (r *Request) BoolParameter(name string) (bool, error) {
 // RevisionParameter reads a query parameter that is a revision; ok is false if it is
 // absent.
 func (r *Request) RevisionParameter(name string) (rev intent.Revision, ok bool, err error) {
-	text, ok := r.Gin.GetQuery(name)
-	if !ok {
+	if !r.query.Has(name) {
 		return 0, false, nil
 	}
-	n, err := strconv.ParseUint(text, 10, 64)
+	n, err := strconv.ParseUint(r.query.Get(name), 10, 64)
 	if err != nil {
 		return 0, true, InvalidParameter(name, "must be a revision: a whole number from 0")
 	}
@@ -100,7 +99,7 @@ func InvalidParameter(name, message string) *problem.Problem {
 
 // IdempotencyKey reads the header that lets a client repeat a write safely.
 func (r *Request) IdempotencyKey() (string, error) {
-	given := r.Gin.Request.Header.Values("Idempotency-Key")
+	given := r.received.Header.Values("Idempotency-Key")
 	if len(given) == 0 {
 		return "", nil
 	}

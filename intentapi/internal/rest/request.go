@@ -4,6 +4,8 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/hex"
+	"net/http"
+	"net/url"
 	"runtime/debug"
 	"strings"
 
@@ -19,7 +21,7 @@ import (
 // Request is one request, as its handler sees it.
 type Request struct {
 	Context     context.Context
-	Gin         *gin.Context
+	Gin         *gin.Context // nil in [Server.Call]
 	Route       Route
 	ID          string
 	Caller      *access.Identity // nil before the caller is authenticated
@@ -27,8 +29,12 @@ type Request struct {
 	IsLongLived bool             // a watch or the like: left out of the latency histogram
 
 	admission
-	server   *Server
-	required []intent.RoleRequirement // the roles that the request takes
+	server    *Server
+	received  *http.Request
+	params    gin.Params // the names in the path
+	query     url.Values
+	challenge string                   // for the header WWW-Authenticate
+	required  []intent.RoleRequirement // the roles that the request takes
 
 	// The outcome of a write, for the audit log.
 	hasWritten      bool            // it changed something, or may have

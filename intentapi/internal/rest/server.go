@@ -10,6 +10,7 @@ package rest
 
 import (
 	"context"
+	"net/http"
 	"sync/atomic"
 	"time"
 
@@ -80,10 +81,10 @@ type Handler func(*Request) (*Response, error)
 func (s *Server) Serve(route Route, handler Handler) gin.HandlerFunc {
 	return func(c *gin.Context) {
 		start := time.Now()
-		r := &Request{server: s, Gin: c, Route: route, ID: requestID(c.GetHeader("X-Request-Id"))}
+		r := &Request{server: s, Gin: c, received: c.Request, params: c.Params, query: c.Request.URL.Query(), Route: route, ID: requestID(c.GetHeader("X-Request-Id"))}
 		defer r.leave()
 		var endSpan func(status int, err error)
-		r.Context, endSpan = s.startSpan(c.Request, route)
+		r.Context, endSpan = s.startSpan(c.Request, route.Template)
 		resp, err := r.handle(handler)
 		if err != nil {
 			resp = r.problemResponse(problem.From(err))
@@ -92,6 +93,29 @@ func (s *Server) Serve(route Route, handler Handler) gin.HandlerFunc {
 			err = streamErr
 		}
 		endSpan(resp.Status, err)
-		s.recordRequest(r, resp.Status, time.Since(start), err)
+		s.countRequest(r, resp.Status, time.Since(start))
+		s.logRequest(r, resp.Status, time.Since(start), err)
 	}
+}
+
+// Call runs one step of the gRPC call that arrived as req. The caller must pass the same checks as for a
+// request to the route in the given project. Writes and errors are logged, and an error is a [problem.Problem].
+func (s *Server) Call(req *http.Request, route Route, project string, step func(*Request) error) error {
+	start := time.Now()
+	r := &Request{server: s, received: req, params: gin.Params{{Key: "project", Value: project}}, Route: route, ID: requestID("")}
+	defer r.leave()
+	ctx, endSpan := s.startSpan(req, req.URL.Path)
+	r.Context = ctx
+
+	if _, err := r.handle(func(r *Request) (*Response, error) { return nil, step(r) }); err != nil {
+		p := problem.From(err)
+		endSpan(p.Status, err)
+		s.logRequest(r, p.Status, time.Since(start), err)
+		return p
+	}
+	endSpan(http.StatusOK, nil)
+	if r.hasWritten {
+		s.logRequest(r, http.StatusOK, time.Since(start), nil)
+	}
+	return nil
 }

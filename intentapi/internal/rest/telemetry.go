@@ -55,12 +55,12 @@ func methodLabel(method string) string {
 
 // startSpan starts the trace span of a request, below the caller's span if it sends
 // one. The function that it returns ends the span.
-func (s *Server) startSpan(req *http.Request, route Route) (context.Context, func(status int, err error)) {
+func (s *Server) startSpan(req *http.Request, template string) (context.Context, func(status int, err error)) {
 	ctx := otel.GetTextMapPropagator().Extract(req.Context(), propagation.HeaderCarrier(req.Header))
 	method := methodLabel(req.Method)
-	ctx, span := otel.Tracer("github.com/meshwright/meshwright/intentapi").Start(ctx, method+" "+route.Template,
+	ctx, span := otel.Tracer("github.com/meshwright/meshwright/intentapi").Start(ctx, method+" "+template,
 		trace.WithSpanKind(trace.SpanKindServer),
-		trace.WithAttributes(attribute.String("http.request.method", method), attribute.String("http.route", route.Template)))
+		trace.WithAttributes(attribute.String("http.request.method", method), attribute.String("http.route", template)))
 	return ctx, func(status int, err error) {
 		span.SetAttributes(attribute.Int("http.response.status_code", status))
 		if status >= 500 && err != nil {
@@ -71,16 +71,20 @@ func (s *Server) startSpan(req *http.Request, route Route) (context.Context, fun
 	}
 }
 
-// recordRequest counts a request, and logs it: reads as debug, the server's own
-// failures as errors, and the rest as info. The message is "audit" if the caller has
-// changed something, or was refused.
-func (s *Server) recordRequest(r *Request, status int, took time.Duration, err error) {
-	req := r.Gin.Request
-	method := methodLabel(req.Method)
+// countRequest adds a request to the metrics.
+func (s *Server) countRequest(r *Request, status int, took time.Duration) {
+	method := methodLabel(r.received.Method)
 	s.metrics.requests.WithLabelValues(r.Route.Template, method, strconv.Itoa(status)).Inc()
 	if !r.IsLongLived {
 		s.metrics.seconds.WithLabelValues(r.Route.Template, method).Observe(took.Seconds())
 	}
+}
+
+// logRequest logs reads as debug, the server's own failures as errors, and the rest as info.
+// The message is "audit" if the caller has changed something, or was refused.
+func (s *Server) logRequest(r *Request, status int, took time.Duration, err error) {
+	req := r.received
+	method := methodLabel(req.Method)
 	level := slog.LevelInfo
 	switch {
 	case status == http.StatusInternalServerError:
@@ -138,7 +142,7 @@ func (r *Request) auditAttributes(status int) ([]slog.Attr, bool) {
 
 // AuditKeys logs that the response has private keys: those of a cluster, or for "" of the store.
 func (r *Request) AuditKeys(cluster intent.Path, keys []intent.KeyRef) {
-	req := r.Gin.Request
+	req := r.received
 	if req.Method == http.MethodHead || len(keys) == 0 {
 		return
 	}

@@ -1,0 +1,85 @@
+package intentapi
+
+import (
+	"context"
+	"errors"
+	"net/http"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/problem"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/intentapi/pipeline"
+	"github.com/meshwright/meshwright/internal/rules"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// A Call reads and writes groups on behalf of a gRPC caller, with the roles, limits and audit log of the REST API.
+// The errors of its methods are of type [problem.Problem].
+type Call struct {
+	API     *API
+	Request *http.Request // that carries the gRPC call
+}
+
+// run calls step if the caller may read a route in a project.
+func (c Call) run(ctx context.Context, template, project string, step func(*request) error) error {
+	route := rest.Route{Method: http.MethodGet, Template: template}
+	return c.API.server.Call(c.Request.WithContext(ctx), route, project, func(r *rest.Request) error {
+		return step(&request{Request: r, API: c.API})
+	})
+}
+
+// Authenticate returns an error if the caller is unknown or exceeds its limits, or if the node is not ready.
+func (c Call) Authenticate(ctx context.Context) error {
+	return c.run(ctx, "/v2/", "", func(*request) error { return nil })
+}
+
+// GroupStatus returns the delivery of a group's intents to each cluster.
+func (c Call) GroupStatus(ctx context.Context, group intent.Path) (status *response.IntentStatus, err error) {
+	err = c.run(ctx, intent.KindGroup.Template()+"/status", group.Segment(2), func(r *request) (err error) {
+		status, err = r.intentStatus(group, r.Set.Revision())
+		return err
+	})
+	return status, err
+}
+
+// errUnchanged ends a write that has no operations.
+var errUnchanged = errors.New("no group changes")
+
+// UpdateGroups replaces groups in one transaction, and consents to all losses. In each attempt, update returns
+// the new version of each group, or nil to leave the group unchanged.
+func (c Call) UpdateGroups(ctx context.Context, groups []intent.Path, update func(*state.Set, intent.Path) (*intent.Object, error)) error {
+	return c.run(ctx, intent.KindGroup.Template(), groups[0].Segment(2), func(r *request) error {
+		var puts []intent.Op
+		for _, p := range groups {
+			puts = append(puts, intent.Op{Method: intent.Put, Path: p})
+		}
+		if err := r.AuthorizeOps(puts); err != nil {
+			return err
+		}
+
+		result, err := r.Submit(r.writes, func(set *state.Set) (command rules.Command, err error) {
+			var ops []intent.Op
+			for _, op := range puts {
+				if op.Object, err = update(set, op.Path); err != nil {
+					return command, err
+				}
+				if op.Object == nil {
+					continue
+				}
+				if op.Object, err = r.revalidateObject(op.Object); err != nil {
+					return command, invalidObjects(problem.From(err).Errors)
+				}
+				ops = append(ops, op)
+			}
+			if len(ops) == 0 {
+				return command, errUnchanged
+			}
+			return pipeline.Transaction(ops...), nil
+		}, pipeline.Options{Consent: pipeline.Consent{ToAll: true}, SkipLint: true})
+		if errors.Is(err, errUnchanged) {
+			return nil
+		}
+		return locateOperation(err, result.Command.Ops)
+	})
+}

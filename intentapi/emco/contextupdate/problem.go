@@ -1,0 +1,50 @@
+package contextupdate
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/api/problem"
+)
+
+// callerStatus returns the gRPC status of a problem with the caller or with the moment,
+// and nil for one with the request itself.
+func callerStatus(p *problem.Problem) error {
+	code, ok := map[int]codes.Code{
+		http.StatusUnauthorized:       codes.Unauthenticated,
+		http.StatusForbidden:          codes.PermissionDenied,
+		http.StatusTooManyRequests:    codes.ResourceExhausted,
+		http.StatusServiceUnavailable: codes.Unavailable,
+		http.StatusGatewayTimeout:     codes.Unavailable,
+	}[p.Status]
+	if !ok {
+		return nil
+	}
+	return status.Error(code, describe(p))
+}
+
+// maxDetails bounds how many violations or clusters a message lists.
+const maxDetails = 10
+
+// describe returns a problem with its violations as one text.
+func describe(p *problem.Problem) string {
+	return p.Detail + list(p.Errors, func(v field.Violation) string { return v.Message }) // its field is in a body that the caller never saw
+}
+
+// list returns the text of the first items, each after a separator.
+func list[T any](items []T, text func(T) string) string {
+	var b strings.Builder
+	for i, item := range items {
+		if i == maxDetails {
+			fmt.Fprintf(&b, "; and %d more", len(items)-i)
+			break
+		}
+		b.WriteString("; " + text(item))
+	}
+	return b.String()
+}
