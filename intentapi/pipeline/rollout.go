@@ -57,8 +57,8 @@ func replaceRollouts(ctx context.Context, w *write) error {
 	return applyRules(ctx, w)
 }
 
-// supersedeRepeatedRollouts makes a write that asks for a rollout replace the rollouts that it repeats, and reports
-// whether there are any. Such a write can build on objects that only these rollouts contain.
+// supersedeRepeatedRollouts makes a write that asks for a rollout replace the rollouts that it repeats and
+// builds on, and reports whether there are any. The write can then refer to objects that only these rollouts contain.
 func (w *write) supersedeRepeatedRollouts() bool {
 	if w.Strategy == nil || len(w.command.Supersedes) > 0 {
 		return false
@@ -66,6 +66,13 @@ func (w *write) supersedeRepeatedRollouts() bool {
 	for _, o := range rules.Overlaps(w.set, w.command.Ops) {
 		if len(o.Repeated) > 0 && o.Rollout.Spec.(*intent.RolloutSpec).Progress.Phase != waves.RollingBack {
 			w.supersede(o.Rollout)
+		}
+	}
+	for i := range slices.Backward(w.command.Supersedes) { // a folder also repeats unrelated rollouts
+		trial := w.command
+		trial.Supersedes = slices.Delete(slices.Clone(trial.Supersedes), i, i+1)
+		if _, err := rules.Decide(w.set, trial); err == nil {
+			w.command = trial
 		}
 	}
 	return len(w.command.Supersedes) > 0
@@ -79,7 +86,6 @@ func (w *write) supersede(o *intent.Object) bool {
 		return false
 	}
 	w.command.Supersedes = append(w.command.Supersedes, o.Path)
-	w.warnings = append(w.warnings, "the write replaces rollout "+o.Path.Name()+": its clusters lose its change until their wave is reached again")
 	return true
 }
 
@@ -177,6 +183,9 @@ func nameObjects(paths []intent.Path) string {
 func warnOfAmendedRollouts(_ context.Context, w *write) (out []string, _ error) {
 	if w.command.Kind != rules.Transact {
 		return nil, nil
+	}
+	for _, p := range w.command.Supersedes {
+		out = append(out, "the write replaces rollout "+p.Name()+": its clusters lose its change until their wave is reached again")
 	}
 	overlaps := rules.Overlaps(w.set, w.command.Ops)
 	name := func(indexes []int) string {
