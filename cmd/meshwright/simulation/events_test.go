@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/meshwright/meshwright/api/problem"
@@ -50,7 +51,7 @@ var events = []event{
 	{"start the hub", 30, false, (*world).startHub},
 	{"back up", 6, true, (*world).backUp},
 	{"restore", 5, true, (*world).restore},
-	{"restore to a new store", 2, false, (*world).restoreToNewStore},
+	{"restore to a new store", 5, false, (*world).restoreToNewStore},
 	{"move to a new store", 1, true, func(w *world) bool { return w.backUp() && w.replaceHub(w.backups[len(w.backups)-1]) }},
 	{"lose the hub", 1, false, (*world).loseHub},
 	{"a follower loses contact", 2, true, (*world).dropFollower},
@@ -332,14 +333,26 @@ func (w *world) restore() bool {
 	return exists
 }
 
+const newTimelineWarning = "an agent that has later changes keeps them"
+
 func (w *world) restoreBackup(b backup) {
 	h := w.hub()
 	w.notef("restore the backup of %s to %s", w.age(b.at), h.name)
 	id := h.send("HEAD", "/v2/backup", nil).require().header.Get("Meshwright-Store")
 	var done response.Restore
 	h.send("POST", "/v2/backup?confirm=true&store="+id, b.data).decode(&done)
-	if done.Created+done.Replaced+done.Deleted == 0 && h.now.follows(b.now) {
-		return // the later writes have undone each other, and the store goes on with them
+
+	// The model has no revisions, so it can't tell whether a backup from after a fork contains any lost write.
+	isInPlace := !slices.ContainsFunc(done.Warnings, func(warning string) bool { return strings.HasPrefix(warning, newTimelineWarning) })
+	switch {
+	case isInPlace && !h.origin.follows(b.origin):
+		failf("the backup of another store starts no timeline")
+	case isInPlace:
+		w.count("outcome: a backup is restored in place")
+		h.revert(&b.store)
+		return
+	case h.now.follows(b.now):
+		failf("a backup of the store's own past starts a timeline")
 	}
 	b.authorities, b.served = b.authorities|h.authorities, b.served.union(h.served)
 	h.store = b.store

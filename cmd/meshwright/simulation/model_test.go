@@ -164,7 +164,7 @@ func changesBetween(from, to intents) (out []change) {
 }
 
 // A moment is a point in the past of a store, with the changes that the admin asked for then. Moments
-// form a tree, because a restored store goes on from the moment of its backup.
+// form a tree, because a new store goes on from the moment of its backup.
 type moment struct {
 	previous *moment
 	changes  []change
@@ -184,7 +184,7 @@ type store struct {
 	hasGroup bool
 	rollout  rollout
 	now      *moment
-	origin   *moment // the last restore or recovery; origins form a tree of their own
+	origin   *moment // the start of the timeline; origins form a tree of their own
 
 	served   placement // has each edge that has ever run an app
 	retained []change  // the retentionChanges of the last moment, which may coincide with the next write
@@ -237,6 +237,16 @@ func (s *store) apply(w write) {
 	s.advance(changes...)
 }
 
+// revert records a restore in place. It is an ordinary write, which also ends a rollout that is newer than the backup.
+func (s *store) revert(backup *store) {
+	if s.rollout.name != backup.rollout.name {
+		s.advance() // the edges lose the rollout's write
+		s.rollout = rollout{}
+	}
+	s.apply(writeBetween(s.intents, backup.intents))
+	s.hasGroup = backup.hasGroup
+}
+
 // knowledge is the model of an edge: the requests of the admin that it can know of.
 type knowledge struct {
 	confirmed *moment         // at which the edge was last seen in sync
@@ -244,7 +254,7 @@ type knowledge struct {
 	asked     map[change]bool // since then
 	positions []*moment       // the edge's configuration is not newer than these
 
-	// The admin has given up these positions. That holds until the store is restored or recovered again.
+	// The admin has given up these positions. That holds until the store starts another timeline.
 	givenUp    []*moment
 	givenUpFor *moment // the origin of the store
 

@@ -28,6 +28,7 @@ const stepsPerHistory = 12
 
 // outcomes must occur in a long run, like all events. Otherwise the oracle has had nothing to judge.
 var outcomes = []string{
+	"a backup is restored in place",
 	"a lost hub returns to an edge that has left it",
 	"a rollout is rolled back",
 	"a rollout revokes",
