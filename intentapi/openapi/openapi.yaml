@@ -152,7 +152,9 @@ components:
       in: query
       description: >-
         Bring the change to the clusters in waves. The objects are stored when the last wave has confirmed it. A write that
-        changes the objects of no cluster is stored at once.
+        changes the objects of no cluster is stored at once, as are new and deleted clusters, projects and role bindings.
+        If an active rollout changes the same objects or services, a write that only reverts it or revokes access is stored at
+        once. Any other write replaces that rollout, and must contain all of its objects (409).
       content:
         application/json: { schema: { $ref: '#/components/schemas/RolloutStrategy' } }
     rolloutName:
@@ -460,7 +462,7 @@ components:
     Meshwright-Position:
       description: >-
         JSON that says which writes the bundle comes from: the `timeline` with its `id` and `ancestors`, the `revision`, and
-        the revision at which the bundle last `changed`. A new store, a restore and a recovery each start a timeline.
+        the revision at which the bundle last `changed`. A new store, a restore into another store and a recovery each start a timeline.
       schema: { type: string }
     Meshwright-Signature: { description: 'The Ed25519 signature of the body, in base64, if the server has a key for it.', schema: { type: string } }
     Meshwright-Delivery-Signature:
@@ -2121,7 +2123,7 @@ components:
       required: [timeline, revision, clusters]
       additionalProperties: false
       properties:
-        timeline: { type: string, description: 'The timeline that was accepted. A new store, a restore and a recovery each start one.' }
+        timeline: { type: string, description: 'The timeline that was accepted. A new store, a restore into another store and a recovery each start one.' }
         revision: { type: integer }
         clusters: { $ref: '#/components/schemas/Strings' }
         clusterGroups: { $ref: '#/components/schemas/ClusterGroups' }

@@ -43,6 +43,8 @@ label. A prune is refused if it would miss documents: in a subdirectory without 
 or in an empty file.
 
 Documents that a rollout is delivering are left to it, so the same files can be applied again while it runs.
+A pipeline can use --set, --prune and --rollout for every commit. If a commit concerns the services of an active
+rollout, a revert or a revocation takes effect at once, and any other change replaces the rollout.
 
 Files of EMCO's emcoctl (version: emco/v2) can be applied as they are. With --values their {{ .Name }} placeholders
 are filled in. Documents for which Meshwright has no resource are named and skipped, or refused with --strict.`

@@ -19,9 +19,10 @@ import (
 const restoreLong = `Restore the clusters and intents of a backup. The server reads and verifies the whole backup, and then commits
 one write. If this would undo later changes, the command lists them, and requires --confirm. They remain in the history.
 
-On the store that the backup is from, a restore is an ordinary write, which all clusters receive. Role bindings, projects,
-quarantines and revoked credentials stay as they are. On a new store, the backup also provides role bindings and projects.
-Agents and installers that have later changes then keep them, until you write them again or run ` + "`meshwright cluster accept`" + `.
+On the store that the backup is from, a restore is an ordinary write, which all clusters receive. Role bindings,
+projects, quarantines and revoked credentials stay as they are. On a new store, the backup also provides role bindings
+and projects. Agents and installers that have later changes then keep them, until you write them again or run
+` + "`meshwright cluster accept`" + `.
 
 --store must name the store to replace, so that the wrong one is not overwritten. Without it, the command prints the
 id of the server's store.`
