@@ -35,7 +35,7 @@ spec: {app: frontend, appLabel: app=frontend, namespaces: [], cidrs: []}`)
 func TestIPFamilies(t *testing.T) {
 	t.Parallel()
 	const (
-		v4, v6     = "240.241.0.2_5432", "fd6d:6573:6877::2_5432"
+		v4, v6     = "240.241.140.154_5432", "fd6d:6573:6877::8c9a_5432" // from the hash of the host
 		gw4, gw6   = "192.0.2.10:15443", "[2001:db8::10]:15443"
 		stock, web = "stock.shop.mesh.internal", "catalog.shop.mesh.internal"
 	)

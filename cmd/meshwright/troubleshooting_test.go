@@ -70,6 +70,7 @@ var symptoms = []symptom{
 	{section: "Writes answer 503 on all nodes", provoke: provokeLostMajority},
 	{section: "A node does not start", provokedBy: "cmd/meshwright TestFailedStart"},
 	{section: "A member is missing", provoke: provokeMissingMember},
+	{section: "Members have diverged", provokedBy: "raftstore TestDivergedMembers"},
 	{section: "Another store answers", provoke: provokeOtherStore},
 	{section: "The store may have been replaced", provokedBy: "cmd/meshwright/simulation TestSimulation"},
 
@@ -340,11 +341,18 @@ func provokeHeldBackUpdate(t *testing.T) {
 	r := h.startAgent(h.joinAgent(), nil)
 	waitForPage(t, r.url+"/status", `"connected":true`)
 	backup := filepath.Join(t.TempDir(), "backup")
-	words := strings.Fields(h.mustRun("", "backup", "-o", backup))
+	h.mustRun("", "backup", "-o", backup)
 	h.mustRun("", "delete", "--cascade", exampleGroup)
 	waitForPage(t, r.url+"/status", `"resources":0`)
-	restored := h.mustRun("", "restore", "--store", words[len(words)-1], backup)
-	if !strings.Contains(restored, "ahead of the backup, and held: edge/shop-1\n") {
+	h.stop()
+	h.dataDir = t.TempDir()
+	h.start()
+	store, err := storeID(h.url())
+	if err != nil {
+		t.Fatal(err)
+	}
+	restored := h.mustRun("", "restore", "--store", store, backup)
+	if !strings.Contains(restored, "warning: an agent that has later changes keeps them") {
 		t.Errorf("restore prints\n%s", restored)
 	}
 	const remedy = "meshwright cluster accept"

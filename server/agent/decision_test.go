@@ -20,6 +20,7 @@ import (
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/rules"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/internal/timeline"
@@ -64,6 +65,19 @@ func (f *fleet) accept(cluster intent.Path) {
 // withStore returns a fleet with another store and the same credentials.
 func (f *fleet) withStore(store *fleettest.MemoryStore) *fleet {
 	return &fleet{t: f.t, store: testStore{store}, authority: f.authority, servers: f.servers}
+}
+
+// restoreToNewStore returns a fleet whose new store has restored a backup.
+func (f *fleet) restoreToNewStore(backup *state.Set) *fleet {
+	next := f.withStore(fleettest.NewMemoryStore())
+	next.store.Restore(f.t, backup)
+	return next
+}
+
+// replaceHub stops a hub, and starts a hub of this fleet at the same address.
+func (f *fleet) replaceHub(h *hub) *hub {
+	h.stop()
+	return f.startHub(h.addr)
 }
 
 // newToken stores a join token for a cluster.
@@ -225,7 +239,49 @@ func TestLostWritesAppliedAgain(t *testing.T) {
 	next.waitOnTimeline(r, h)
 }
 
-// TestOlderBackup restores a backup from before a revocation, three times.
+// TestRestoreInPlace restores an earlier backup of the same store. The agent receives the restore, a later
+// quarantine and a later revocation, and an admin who was removed after the backup stays removed.
+func TestRestoreInPlace(t *testing.T) {
+	const admin = "/v2/role-bindings/eve"
+	f := newFleet(t, fleettest.Fleet(t, 3))
+	stolen, group := fleettest.ClusterSpec(2), fleettest.GroupSpec("shop", 0, 1)
+	stolen.TrustDomain, group.Placements[1].Clusters = "stolen.example", fleettest.ClusterRefs(1, 2)
+	guest := fleettest.ClientSpec()
+	guest.AppLabel, guest.ServiceAccount = "app=guest", "guest"
+	putGuest := fleettest.PutOp(t, fleettest.InboundPath(0, 0)+"/clients/guest", guest)
+	f.store.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(2), stolen), fleettest.PutOp(t, fleettest.GroupPath(0), group), putGuest,
+		fleettest.PutOp(t, admin, &intent.RoleBindingSpec{Role: intent.Admin, Subjects: []intent.Subject{{User: "eve"}}}))
+	backup, h := f.store.Set(), f.startHub("")
+	f.store.MustApply(t, fleettest.RemoveOp(admin), fleettest.RemoveOp(putGuest.Path))
+	r := f.startInSync(f.config(fleettest.ClusterPath(0), h), h)
+
+	checkAdmitted := func(after string, want ...string) {
+		t.Helper()
+		f.waitOnTimeline(r, h)
+		var policies []byte
+		for o := range r.mirror.Snapshot(fleettest.ClusterPath(0)).Resources(resource.AuthorizationPolicy).All() {
+			policies = append(policies, o.Encoded...)
+		}
+		got := slices.DeleteFunc([]string{"stolen.example", "sa/guest"}, func(name string) bool { return !strings.Contains(string(policies), name) })
+		if !slices.Equal(got, want) {
+			t.Errorf("after the %s, the agent's policies name %q, want %q", after, got, want)
+		}
+	}
+	f.store.Restore(t, backup)
+	checkAdmitted("restore", "stolen.example", "sa/guest")
+	if f.store.Set().Get(admin) != nil {
+		t.Error("the restore has brought back the removed admin")
+	}
+
+	if err := f.store.Run(rules.Command{Kind: rules.Quarantine, At: time.Now(), Quarantine: &rules.QuarantineChange{Cluster: fleettest.ClusterPath(2)}}); err != nil {
+		t.Fatal(err)
+	}
+	checkAdmitted("quarantine", "sa/guest")
+	f.store.MustApply(t, fleettest.RemoveOp(putGuest.Path))
+	checkAdmitted("revocation")
+}
+
+// TestOlderBackup restores a backup from before a revocation into a new store, three times.
 func TestOlderBackup(t *testing.T) {
 	f, cluster := newFleet(t, fleettest.Fleet(t, 2)), fleettest.ClusterPath(0)
 	backup, h := f.store.Set(), f.startHub("")
@@ -235,7 +291,8 @@ func TestOlderBackup(t *testing.T) {
 		f.store.MustApply(t, fleettest.RemoveOp(clientPath(0)))
 		f.waitOnTimeline(r, h)
 		revoked := servedVersions(r)
-		f.store.Restore(t, backup)
+		f = f.restoreToNewStore(backup)
+		h = f.replaceHub(h)
 		f.waitHeld(r, timeline.ErrLostWrites, revoked)
 	}
 	isRejected := func() bool {
@@ -271,12 +328,14 @@ func TestOlderBackup(t *testing.T) {
 	f.waitOnTimeline(r, h)
 	wait.True(t, "the hub knows that the hold has ended", func() bool { return !isRejected() })
 
-	// An acceptance covers one restore, although the store keeps its record.
+	// An acceptance covers one restore, although the next backup contains its record.
 	revoked := servedVersions(r)
-	f.store.Restore(t, backup)
+	f = f.restoreToNewStore(backup)
+	h = f.replaceHub(h)
 	f.waitHeld(r, timeline.ErrLostWrites, revoked)
 	f.accept(cluster)
 	f.waitOnTimeline(r, h)
+	backup = f.store.Set()
 	revokeAndRestore()
 }
 
@@ -290,7 +349,7 @@ func TestOutdatedAcceptance(t *testing.T) {
 	r := lost.startInSync(lost.config(cluster, h), h)
 	revoked, recovered := servedVersions(r), lost.withStore(lost.store.Recovered())
 	h.stop()
-	lost.store.Restore(t, backup)
+	lost = lost.restoreToNewStore(backup)
 	lost.accept(cluster)
 
 	h = recovered.startHub(h.addr)
@@ -311,7 +370,8 @@ func TestAcceptanceAfterWrongClock(t *testing.T) {
 	f.store.MustApply(t, f.store.Set().Accept(cluster, time.Now().AddDate(1, 0, 0)))
 	r := f.startInSync(f.config(cluster, h), h)
 	revoked := servedVersions(r)
-	f.store.Restore(t, backup)
+	f = f.restoreToNewStore(backup)
+	h = f.replaceHub(h)
 	f.waitHeld(r, timeline.ErrLostWrites, revoked)
 	f.accept(cluster)
 	f.waitOnTimeline(r, h)
@@ -328,7 +388,8 @@ func TestBackupWithLastChange(t *testing.T) {
 	r := startAgent(t, c)
 	wait.True(t, "the agent has the revision of the lost write", func() bool { return ownConfiguration(r).latest().position.Revision == f.store.Set().Revision() })
 	mustStop(t, r)
-	f.store.Restore(t, backup)
+	f = f.restoreToNewStore(backup)
+	h = f.replaceHub(h)
 	f.store.MustApply(t, fleettest.RemoveOp(clientPath(0)))
 	f.waitOnTimeline(startAgent(t, c), h)
 }

@@ -213,10 +213,20 @@ func TestInstallOnce(t *testing.T) {
 	// A store that was lost deletes nothing, even if it has more revisions than the old one.
 	backup := c.file("backup")
 	node.Run(t, "", "backup", "--output", backup)
-	node.Kill()
-	testfile.Remove(t, node.Dir)
-	node.Launch(t)
-	node.WaitReady(t)
+	loseStore := func() {
+		node.Kill()
+		testfile.Remove(t, node.Dir)
+		node.Launch(t)
+		node.WaitReady(t)
+	}
+	restore := func() {
+		_, header, _, err := node.Do(t.Context(), "HEAD", "/v2/backup", "", nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		node.Run(t, "", "restore", backup, "--confirm", "--store", header.Get("Meshwright-Store"))
+	}
+	loseStore()
 	for n := range 10 {
 		node.Put(t, shop, fmt.Sprintf(`{metadata: {name: shop}, spec: {network: n%d}}`, n))
 	}
@@ -227,17 +237,14 @@ func TestInstallOnce(t *testing.T) {
 	check(0, "- ServiceEntry shop/bank", "--dry-run", "--channel=all", "--accept-new-source")
 
 	// With the backup, the installer goes on as before.
-	_, header, _, err := node.Do(t.Context(), "GET", shop+"/bundle", "", nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	node.Run(t, "", "restore", backup, "--store", header.Get("Meshwright-Store"))
+	restore()
 	check(0, "objects are unchanged.\n", "--once", "--channel=all")
 	node.Delete(t, path)
 	check(0, "deleted   ServiceEntry shop/bank", "--once", "--channel=all")
 
-	// The backup is older than that deletion, and does not undo it unasked.
-	node.Run(t, "", "restore", backup, "--store", header.Get("Meshwright-Store"))
+	// The backup is older than that deletion, and a new store does not undo it unasked.
+	loseStore()
+	restore()
 	check(1, "the store has lost writes that the cluster has", "--once", "--channel=all")
 	running := c.startInstaller(t, node, "--channel=all")
 	wait.ForText(t, wait.Limit, "the bundle is held back", func() string { return node.Run(t, "", "status", "edge/shop") })

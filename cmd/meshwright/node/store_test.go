@@ -55,7 +55,7 @@ func TestRestoreWithClients(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer resp.Body.Close()
-	mustCall(t, n, 200, "POST", "/v2/backup?store="+n.store.Set().StoreID(), backup)
+	mustCall(t, n, 200, "POST", "/v2/backup?confirm=true&store="+n.store.Set().StoreID(), backup)
 	edge.waitFor("one", "one")
 	putEntry(t, n, "three")
 	edge.waitFor("one", "one", "three")
