@@ -38,7 +38,7 @@ metadata:
   namespace: istio-system
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.185.163
   endpoints:
   - address: gauge.tides.svc.cluster.local
     labels:

@@ -23,7 +23,7 @@ metadata:
   namespace: tides
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.185.163
   exportTo:
   - .
   hosts:
@@ -46,7 +46,7 @@ metadata:
   namespace: tides
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.185.163
   endpoints:
   - address: 192.0.2.10
     labels:

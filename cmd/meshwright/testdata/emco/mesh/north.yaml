@@ -23,7 +23,7 @@ metadata:
   namespace: istio-system
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.84.178
   endpoints:
   - address: gauge.default.svc.cluster.local
     labels:

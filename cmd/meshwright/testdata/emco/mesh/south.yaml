@@ -23,7 +23,7 @@ metadata:
   namespace: default
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.84.178
   exportTo:
   - .
   hosts:
@@ -46,7 +46,7 @@ metadata:
   namespace: default
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.84.178
   endpoints:
   - address: 192.0.2.10
     labels:
