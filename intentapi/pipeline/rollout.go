@@ -39,7 +39,11 @@ func replaceRollouts(ctx context.Context, w *write) error {
 	if w.Strategy == nil || w.decision.Repeated {
 		return nil
 	}
-	competing := w.competingRollouts()
+	inWaves, _, err := w.diffInWaves()
+	if err != nil {
+		return err
+	}
+	competing := w.competingRollouts(inWaves)
 	if len(competing) == 0 {
 		return nil
 	}
@@ -90,9 +94,9 @@ func (w *write) supersede(o *intent.Object) bool {
 }
 
 // competingRollouts returns the active rollouts whose objects the write overrides, or whose services it affects.
-func (w *write) competingRollouts() []*intent.Object {
+func (w *write) competingRollouts(inWaves *diff.Diff) []*intent.Object {
 	projects := intent.ProjectsOf(intent.PathsOf(w.command.Ops))
-	competing := rollout.FindOverlapping(w.set, w.diff.Units(), projects, w.set.ActiveRollouts())
+	competing := rollout.FindOverlapping(w.set, inWaves.Units(), projects, w.set.ActiveRollouts())
 	for _, o := range rules.Overlaps(w.set, w.command.Ops) {
 		if len(o.Overriding) > 0 && !slices.Contains(competing, o.Rollout) {
 			competing = append(competing, o.Rollout)
@@ -126,9 +130,12 @@ func planRollout(ctx context.Context, w *write) error {
 	if w.Strategy == nil || w.decision.Repeated {
 		return nil
 	}
-	inWaves, err := w.diffInWaves()
+	inWaves, immediate, err := w.diffInWaves()
 	if err != nil {
 		return err
+	}
+	if len(immediate) > 0 {
+		w.warnings = append(w.warnings, "the change to "+nameObjects(intent.PathsOf(immediate))+" can't be delivered in waves, and takes effect at once")
 	}
 	steps, warnings, err := rollout.Plan(ctx, inWaves, w.Strategy)
 	if err != nil {
@@ -153,21 +160,20 @@ func planRollout(ctx context.Context, w *write) error {
 	return err
 }
 
-// diffInWaves returns the part of the write that a rollout can deliver, and warns of the rest.
-func (w *write) diffInWaves() (*diff.Diff, error) {
+// diffInWaves returns the part of the write that a rollout can deliver, and the remaining operations.
+func (w *write) diffInWaves() (*diff.Diff, []intent.Op, error) {
 	immediate := w.command
 	immediate.Ops = rules.ImmediateOps(w.command.Ops, w.decision.Effects)
 	if len(immediate.Ops) == 0 {
-		return w.diff, nil
+		return w.diff, nil, nil
 	}
 	first, err := rules.Decide(w.set, immediate)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	w.warnings = append(w.warnings, "the change to "+nameObjects(intent.PathsOf(immediate.Ops))+" can't be delivered in waves, and takes effect at once")
 
 	rest := slices.DeleteFunc(state.ChangedPaths(w.diff.Changes), func(p intent.Path) bool { return w.set.Get(p) != first.Next.Get(p) })
-	return diff.New(first.Next, w.diff.New, first.Next.ChangesTo(w.diff.New, rest)), nil
+	return diff.New(first.Next, w.diff.New, first.Next.ChangesTo(w.diff.New, rest)), immediate.Ops, nil
 }
 
 // nameObjects names the first of some objects, and counts the others.
