@@ -49,6 +49,10 @@ func guardLosses(ctx context.Context, w *write) error {
 		w.warnings = append(w.warnings, report.Effects...)
 	case w.DryRun:
 		w.losses = losses
+	case w.command.Kind == rules.Restore:
+		p := problem.Unconfirmed(losses)
+		p.Detail = "the restore would undo later changes: confirm it with --confirm or ?confirm=true"
+		return p
 	default:
 		return problem.Unconfirmed(losses)
 	}

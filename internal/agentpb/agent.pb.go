@@ -577,7 +577,7 @@ func (x *Checkpoint) GetSecretsVersion() string {
 	return ""
 }
 
-// Timeline is a sequence of writes. A new store, a restore and a recovery each start one.
+// Timeline is a sequence of writes. A new store, a restore into it and a recovery each start one.
 type Timeline struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Id    string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`

@@ -58,7 +58,8 @@ type Writer struct {
 func NewWriter(log Log) *Writer { return &Writer{log: log} }
 
 // Update calls decide with the current Set, and commits the outcome. If another write changes
-// something that decide has read, Update starts again. Successful and rejected writes are linearizable.
+// something that decide has read, Update starts again. This also applies to rejected writes.
+// docs/design/write-path.md lists the changes that invalidate no decision.
 //
 // The error is that of decide or of [Log.Propose]. Unless it is [intent.ErrUnknownOutcome], nothing has changed.
 func (w *Writer) Update(ctx context.Context, priority Priority, decide DecideFunc) (Result, error) {
