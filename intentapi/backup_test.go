@@ -45,6 +45,14 @@ func (s *server) content() any {
 	return out
 }
 
+// startWithHistoryGap restores a backup into another store that was in use, so that its history lacks the backup's past.
+func startWithHistoryGap(t *testing.T, backup string) *server {
+	s := start(t)
+	s.fleet()
+	s.must(200, "POST", s.restorePath()+"&confirm=true", backup)
+	return s
+}
+
 func TestRestore(t *testing.T) {
 	s := start(t)
 	s.fleet()
@@ -96,7 +104,8 @@ func TestRestore(t *testing.T) {
 
 	empty := start(t)
 	r = empty.must(200, "POST", empty.restorePath()+"&confirm=true", backup)
-	diff(t, "into another store", parse(t, `{"revision":1000000008,"backup":{"store":"`+id+`","revision":7},"created":7,"replaced":0,"deleted":0}`), r.decoded(t))
+	diff(t, "into another store", parse(t, `{"revision":1000000008,"backup":{"store":"`+id+`","revision":7},"created":7,"replaced":0,"deleted":0,"warnings":["`+
+		"an agent that has later changes keeps them, and gets no updates, until you write them again or run `meshwright cluster accept`"+`"]}`), r.decoded(t))
 	diff(t, "another store's objects", content, empty.content())
 }
 

@@ -244,15 +244,13 @@ func TestUnknownDeletion(t *testing.T) {
 	s.must(201, "PUT", inboundsPath+"/more", strings.NewReplacer("basket\"}", "more\"}", "8080", "8081").Replace(inboundBody))
 	s.must(200, "POST", s.restorePath()+"&confirm=true", backup, "Content-Type: application/octet-stream")
 	s.must(204, "DELETE", clientPath, "")
-	diff(t, "after a restore", map[string]string{"acme/edge-1": "Disconnected", "acme/edge-2": "Disconnected"}, s.states(clientPath))
+	diff(t, "after a restore", map[string]string{"acme/edge-2": "Disconnected"}, s.states(clientPath))
 	s.visit("edge-1", "edge-2")
 	diff(t, "when they have returned", map[string]string{}, s.states(clientPath))
 
-	// A new store doesn't know which revisions the clusters have.
-	other := start(t)
-	other.must(200, "POST", other.restorePath(), backup)
+	other := startWithHistoryGap(t, backup)
 	other.must(204, "DELETE", clientPath, "")
-	diff(t, "in a new store", map[string]string{"acme/edge-1": "Unknown", "acme/edge-2": "Unknown"}, other.states(clientPath))
+	diff(t, "in another store", map[string]string{"acme/edge-1": "Unknown", "acme/edge-2": "Unknown"}, other.states(clientPath))
 }
 
 // TestDeletionOfRolloutOnlyIntent aborts the rollout of a new intent, which the store never had.

@@ -190,7 +190,9 @@ func TestQuarantineListsKeys(t *testing.T) {
 	diff(t, "the keys after a replacement", byFingerprint(replaced, left, staged), byFingerprint(s.quarantine().Keys...))
 
 	s.must(200, "POST", s.restorePath()+"&confirm=true", backup)
-	diff(t, "the warnings after a restore", []string{sharedDomainWarning, meshCAWarning, "the list of keys may be incomplete, because the history has the " +
+	diff(t, "the warnings after a restore in place", []string{sharedDomainWarning, meshCAWarning}, s.quarantine().Warnings)
+	s = startWithHistoryGap(t, backup)
+	diff(t, "the warnings in another store", []string{sharedDomainWarning, meshCAWarning, "the list of keys may be incomplete, because the history has the " +
 		"cluster's configuration only from revision " + s.currentRevision() + " on: also replace the keys of services that ran there earlier"}, s.quarantine().Warnings)
 }
 

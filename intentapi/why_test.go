@@ -87,8 +87,7 @@ func TestWhyDuringRollout(t *testing.T) {
 	diff(t, "after an abort", "allowed Outdated: acme/edge-2 still has revision "+reached+", where "+admission+"; then refused", s.why(whyWrite))
 
 	backup := s.must(200, "GET", "/v2/backup", "").body
-	s.must(201, "PUT", inboundsPath+"/more", strings.NewReplacer("basket\"}", "more\"}", "8080", "8081").Replace(inboundBody))
-	s.must(200, "POST", s.restorePath()+"&confirm=true", backup, "Content-Type: application/octet-stream")
+	s = startWithHistoryGap(t, backup)
 	if got := s.why(whyBasket + "&cluster=acme/edge-2&method=GET&path=/basket/1"); !strings.HasPrefix(got, "unknown UnknownRevision: ") || !strings.HasSuffix(got, "; then allowed") {
 		t.Errorf("after a restore, the call is %s", got)
 	}

@@ -4,8 +4,10 @@ package pipeline
 
 import (
 	"context"
+	"errors"
 	"time"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -65,6 +67,9 @@ func (p *Pipeline) Submit(ctx context.Context, caller Caller, operations Operati
 		}
 		return w.decision.Outcome, nil
 	})
+	if ctx.Err() != nil && errors.Is(err, intent.ErrUnavailable) {
+		err = ctx.Err() // the store is not at fault
+	}
 	if err != nil {
 		return &Result{Command: w.command}, err
 	}

@@ -249,7 +249,7 @@ func HTTPLimits(ap *intent.AccessPointSpec) (methods, paths []string) {
 
 // deniedPatterns returns Istio's patterns for a path that a DENY access point names. They
 // include the path with a slash at its end, with parameters as in /admin;x=1, and
-// everything below it, because servers often treat these as the same page. Package admission
+// everything below it, because servers often treat these as the same page. Package lint
 // warns of spellings that no pattern can express.
 func deniedPatterns(path string) []string {
 	base := strings.TrimRight(path, "/")
