@@ -37,7 +37,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.153.115
   exportTo:
   - .
   hosts:

@@ -22,7 +22,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.254.138
   endpoints:
   - address: db.shop.svc.cluster.local
     labels:

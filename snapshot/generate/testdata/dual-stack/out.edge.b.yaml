@@ -22,8 +22,8 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.1
-  - fd6d:6573:6877::1
+  - 240.241.83.116
+  - fd6d:6573:6877::5374
   exportTo:
   - .
   hosts:
@@ -46,8 +46,8 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.1
-  - fd6d:6573:6877::1
+  - 240.241.83.116
+  - fd6d:6573:6877::5374
   endpoints:
   - address: 192.0.2.10
     labels:

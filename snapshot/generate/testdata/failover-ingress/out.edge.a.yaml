@@ -97,7 +97,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.153.115
   exportTo:
   - istio-system
   hosts:
@@ -127,7 +127,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.153.115
   exportTo:
   - .
   hosts:
@@ -157,7 +157,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.153.115
   endpoints:
   - address: 192.0.2.20
     labels:

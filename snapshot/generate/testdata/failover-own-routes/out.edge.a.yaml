@@ -22,7 +22,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.153.115
   exportTo:
   - .
   hosts:
@@ -51,7 +51,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.153.115
   endpoints:
   - address: 192.0.2.20
     labels:

@@ -22,7 +22,7 @@ metadata:
   namespace: istio-system
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.159.152
   endpoints:
   - address: web.shop.svc.cluster.local
     labels:
@@ -52,7 +52,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.159.152
   endpoints:
   - address: web.shop.svc.cluster.local
     labels:

@@ -22,7 +22,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.83.116
   exportTo:
   - istio-system
   hosts:
@@ -52,7 +52,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.83.116
   exportTo:
   - .
   hosts:
@@ -82,7 +82,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.83.116
   endpoints:
   - address: 192.0.2.20
     labels:

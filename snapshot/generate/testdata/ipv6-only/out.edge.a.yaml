@@ -22,7 +22,7 @@ metadata:
   namespace: istio-system
 spec:
   addresses:
-  - fd6d:6573:6877::1
+  - fd6d:6573:6877::5374
   endpoints:
   - address: reviews.shop.svc.cluster.local
     labels:

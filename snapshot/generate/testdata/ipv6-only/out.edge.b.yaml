@@ -22,7 +22,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - fd6d:6573:6877::1
+  - fd6d:6573:6877::5374
   exportTo:
   - .
   hosts:
@@ -45,7 +45,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - fd6d:6573:6877::1
+  - fd6d:6573:6877::5374
   endpoints:
   - address: 2001:db8::10
     labels:

@@ -63,7 +63,7 @@ metadata:
   namespace: istio-system
 spec:
   addresses:
-  - 240.241.0.2
+  - 240.241.83.116
   endpoints:
   - address: reviews.shop.svc.cluster.local
     labels:

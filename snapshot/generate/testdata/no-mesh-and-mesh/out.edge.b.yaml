@@ -60,7 +60,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.2
+  - 240.241.83.116
   exportTo:
   - .
   hosts:
@@ -83,7 +83,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.2
+  - 240.241.83.116
   endpoints:
   - address: 192.0.2.10
     labels:

@@ -22,7 +22,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.2
+  - 240.241.139.88
   exportTo:
   - .
   hosts:

@@ -75,7 +75,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.185.165
   exportTo:
   - .
   hosts:

@@ -380,7 +380,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.220.61
   endpoints:
   - address: istio-egressgateway.istio-system.svc.cluster.local
     ports:

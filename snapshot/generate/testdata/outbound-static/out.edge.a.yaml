@@ -22,7 +22,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.222.195
   endpoints:
   - address: 192.0.2.1
   - address: 2001:db8::1

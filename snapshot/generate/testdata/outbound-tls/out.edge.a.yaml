@@ -22,7 +22,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.222.195
   endpoints:
   - address: eu.example.com
   - address: us.example.com

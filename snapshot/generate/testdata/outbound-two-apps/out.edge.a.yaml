@@ -94,7 +94,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.75.220
   exportTo:
   - .
   hosts:
@@ -116,7 +116,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.2
+  - 240.241.89.234
   exportTo:
   - .
   hosts:

@@ -37,7 +37,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.220.61
   exportTo:
   - .
   hosts:

@@ -39,7 +39,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.38.177
   exportTo:
   - .
   hosts:
@@ -62,7 +62,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.0.0.1
+  - 240.0.38.177
   endpoints:
   - address: 192.0.2.2
     labels:
@@ -94,7 +94,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.0.0.1
+  - 240.0.38.177
   endpoints:
   - address: 192.0.2.3
     labels:
@@ -126,7 +126,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.38.177
   endpoints:
   - address: 192.0.2.2
     labels:

@@ -38,7 +38,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.38.177
   exportTo:
   - istio-system
   hosts:
@@ -65,7 +65,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.38.177
   exportTo:
   - .
   hosts:

@@ -55,7 +55,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.212.221
   hosts:
   - api.shop.mesh.internal
   location: MESH_INTERNAL

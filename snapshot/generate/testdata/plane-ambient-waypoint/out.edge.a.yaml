@@ -54,7 +54,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.6
+  - 240.241.176.243
   hosts:
   - headless.shop.mesh.internal
   location: MESH_INTERNAL
@@ -276,7 +276,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.121.81
   hosts:
   - local.shop.mesh.internal
   location: MESH_INTERNAL
@@ -497,7 +497,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.5
+  - 240.241.177.69
   hosts:
   - plain.shop.mesh.internal
   location: MESH_INTERNAL
@@ -590,7 +590,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.4
+  - 240.241.169.204
   hosts:
   - public.shop.mesh.internal
   location: MESH_INTERNAL
@@ -830,7 +830,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.2
+  - 240.241.129.36
   hosts:
   - remote.shop.mesh.internal
   location: MESH_INTERNAL
@@ -1022,7 +1022,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.3
+  - 240.241.224.224
   hosts:
   - spread.shop.mesh.internal
   location: MESH_INTERNAL

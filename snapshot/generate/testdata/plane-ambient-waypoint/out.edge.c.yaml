@@ -54,7 +54,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.3
+  - 240.241.224.224
   hosts:
   - spread.shop.mesh.internal
   location: MESH_INTERNAL

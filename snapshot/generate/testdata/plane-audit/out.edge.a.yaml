@@ -23,7 +23,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.153.115
   hosts:
   - cart.shop.mesh.internal
   location: MESH_INTERNAL

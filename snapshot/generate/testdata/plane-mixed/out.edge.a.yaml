@@ -54,7 +54,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.6
+  - 240.241.176.243
   hosts:
   - headless.shop.mesh.internal
   location: MESH_INTERNAL
@@ -277,7 +277,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.121.81
   hosts:
   - local.shop.mesh.internal
   location: MESH_INTERNAL
@@ -480,7 +480,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.5
+  - 240.241.177.69
   hosts:
   - plain.shop.mesh.internal
   location: MESH_INTERNAL
@@ -573,7 +573,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.4
+  - 240.241.169.204
   hosts:
   - public.shop.mesh.internal
   location: MESH_INTERNAL
@@ -882,7 +882,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.2
+  - 240.241.129.36
   hosts:
   - remote.shop.mesh.internal
   location: MESH_INTERNAL
@@ -1131,7 +1131,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.3
+  - 240.241.224.224
   hosts:
   - spread.shop.mesh.internal
   location: MESH_INTERNAL

@@ -22,7 +22,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.6
+  - 240.241.176.243
   exportTo:
   - .
   hosts:
@@ -45,7 +45,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.6
+  - 240.241.176.243
   endpoints:
   - address: 192.0.2.1
     labels:
@@ -146,7 +146,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.2
+  - 240.241.129.36
   exportTo:
   - .
   hosts:
@@ -169,7 +169,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.2
+  - 240.241.129.36
   endpoints:
   - address: 192.0.2.1
     labels:
@@ -268,7 +268,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.3
+  - 240.241.224.224
   exportTo:
   - .
   hosts:
@@ -291,7 +291,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.3
+  - 240.241.224.224
   endpoints:
   - address: 192.0.2.1
     labels:

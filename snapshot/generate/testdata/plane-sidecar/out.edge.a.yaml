@@ -22,7 +22,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.6
+  - 240.241.176.243
   exportTo:
   - istio-system
   hosts:
@@ -187,7 +187,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.121.81
   exportTo:
   - .
   hosts:
@@ -374,7 +374,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.5
+  - 240.241.177.69
   exportTo:
   - .
   hosts:
@@ -455,7 +455,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.4
+  - 240.241.169.204
   exportTo:
   - .
   hosts:
@@ -652,7 +652,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.2
+  - 240.241.129.36
   exportTo:
   - istio-system
   hosts:
@@ -804,7 +804,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.3
+  - 240.241.224.224
   exportTo:
   - istio-system
   hosts:

@@ -22,7 +22,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.3
+  - 240.241.224.224
   exportTo:
   - istio-system
   hosts:

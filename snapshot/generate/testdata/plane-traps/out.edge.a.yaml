@@ -77,7 +77,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.212.221
   hosts:
   - api.shop.mesh.internal
   location: MESH_INTERNAL
@@ -342,7 +342,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.5
+  - 240.241.201.163
   endpoints:
   - address: bare.shop.svc.cluster.local
   exportTo:
@@ -462,7 +462,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.2
+  - 240.241.79.233
   hosts:
   - canary.shop.mesh.internal
   location: MESH_INTERNAL
@@ -626,7 +626,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.3
+  - 240.241.159.216
   hosts:
   - open.shop.mesh.internal
   location: MESH_INTERNAL
@@ -782,7 +782,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.4
+  - 240.241.177.69
   hosts:
   - plain.shop.mesh.internal
   location: MESH_INTERNAL

@@ -22,7 +22,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.83.116
   exportTo:
   - istio-system
   hosts:
@@ -49,7 +49,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.83.116
   exportTo:
   - front
   hosts:
@@ -76,7 +76,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.83.116
   endpoints:
   - address: 192.0.2.20
     labels:

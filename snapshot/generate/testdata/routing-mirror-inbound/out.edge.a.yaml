@@ -22,7 +22,7 @@ metadata:
   namespace: front
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.198.194
   exportTo:
   - .
   hosts:
@@ -45,7 +45,7 @@ metadata:
   namespace: front
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.198.194
   endpoints:
   - address: 192.0.2.20
     labels:
@@ -143,7 +143,7 @@ metadata:
   namespace: back
 spec:
   addresses:
-  - 240.241.0.2
+  - 240.241.83.116
   endpoints:
   - address: reviews.shop.svc.cluster.local
     labels:
@@ -170,7 +170,7 @@ metadata:
   namespace: front
 spec:
   addresses:
-  - 240.241.0.2
+  - 240.241.83.116
   endpoints:
   - address: reviews.shop.svc.cluster.local
     labels:
@@ -197,7 +197,7 @@ metadata:
   namespace: istio-system
 spec:
   addresses:
-  - 240.241.0.2
+  - 240.241.83.116
   endpoints:
   - address: reviews.shop.svc.cluster.local
     labels:

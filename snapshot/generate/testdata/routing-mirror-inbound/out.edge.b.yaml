@@ -22,7 +22,7 @@ metadata:
   namespace: front
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.198.194
   endpoints:
   - address: ratings.shop.svc.cluster.local
     labels:
@@ -49,7 +49,7 @@ metadata:
   namespace: istio-system
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.198.194
   endpoints:
   - address: ratings.shop.svc.cluster.local
     labels:
@@ -205,7 +205,7 @@ metadata:
   namespace: back
 spec:
   addresses:
-  - 240.241.0.2
+  - 240.241.83.116
   exportTo:
   - .
   hosts:
@@ -228,7 +228,7 @@ metadata:
   namespace: back
 spec:
   addresses:
-  - 240.241.0.2
+  - 240.241.83.116
   endpoints:
   - address: 192.0.2.10
     labels:
@@ -259,7 +259,7 @@ metadata:
   namespace: front
 spec:
   addresses:
-  - 240.241.0.2
+  - 240.241.83.116
   exportTo:
   - .
   hosts:
@@ -282,7 +282,7 @@ metadata:
   namespace: front
 spec:
   addresses:
-  - 240.241.0.2
+  - 240.241.83.116
   endpoints:
   - address: 192.0.2.10
     labels:

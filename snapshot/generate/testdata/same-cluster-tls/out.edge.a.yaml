@@ -22,7 +22,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.83.116
   endpoints:
   - address: reviews.shop.svc.cluster.local
     labels:

@@ -67,7 +67,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.2
+  - 240.241.142.139
   endpoints:
   - address: 192.0.2.20
     labels:

@@ -22,7 +22,7 @@ metadata:
   namespace: istio-system
 spec:
   addresses:
-  - 240.241.0.2
+  - 240.241.142.139
   endpoints:
   - address: reviews.shop.svc.cluster.local
     labels:

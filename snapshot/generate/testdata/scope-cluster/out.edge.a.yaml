@@ -39,7 +39,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.38.177
   exportTo:
   - .
   hosts:

@@ -22,7 +22,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.140.154
   endpoints:
   - address: 192.0.2.2
     labels:
@@ -124,7 +124,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.140.154
   exportTo:
   - istio-system
   hosts:
@@ -154,7 +154,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.140.154
   exportTo:
   - .
   hosts:

@@ -22,7 +22,7 @@ metadata:
   namespace: istio-system
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.153.115
   endpoints:
   - address: cart.shop.svc.cluster.local
     labels:
@@ -55,7 +55,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.153.115
   exportTo:
   - istio-system
   hosts:

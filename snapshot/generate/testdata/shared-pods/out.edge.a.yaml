@@ -22,7 +22,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.2
+  - 240.241.232.242
   endpoints:
   - address: catalog-metrics.shop.svc.cluster.local
   exportTo:
@@ -144,7 +144,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.172.185
   exportTo:
   - .
   hosts:

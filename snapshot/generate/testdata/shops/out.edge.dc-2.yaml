@@ -22,7 +22,7 @@ metadata:
   namespace: istio-system
 spec:
   addresses:
-  - 240.241.0.3
+  - 240.241.172.185
   endpoints:
   - address: catalog.shop.svc.cluster.local
     labels:
@@ -164,7 +164,7 @@ metadata:
   namespace: istio-system
 spec:
   addresses:
-  - 240.241.0.6
+  - 240.241.254.40
   endpoints:
   - address: loyalty.shop.svc.cluster.local
     labels:
@@ -280,7 +280,7 @@ metadata:
   namespace: istio-system
 spec:
   addresses:
-  - 240.241.0.5
+  - 240.241.231.9
   endpoints:
   - address: orders.shop.svc.cluster.local
     labels:
@@ -307,7 +307,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.5
+  - 240.241.231.9
   endpoints:
   - address: orders.shop.svc.cluster.local
     labels:
@@ -482,7 +482,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.7
+  - 240.241.228.92
   endpoints:
   - address: payments.shop.svc.cluster.local
     labels:
@@ -599,7 +599,7 @@ metadata:
   namespace: istio-system
 spec:
   addresses:
-  - 240.241.0.4
+  - 240.241.199.15
   endpoints:
   - address: prices.shop.svc.cluster.local
     labels:
@@ -715,7 +715,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.8
+  - 240.241.71.121
   endpoints:
   - address: reports.shop.svc.cluster.local
     labels:

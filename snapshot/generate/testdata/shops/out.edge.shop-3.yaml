@@ -22,7 +22,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.3
+  - 240.241.172.185
   exportTo:
   - .
   hosts:
@@ -45,7 +45,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.3
+  - 240.241.172.185
   endpoints:
   - address: 203.0.113.1
     labels:
@@ -187,7 +187,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.6
+  - 240.241.254.40
   exportTo:
   - .
   hosts:
@@ -210,7 +210,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.6
+  - 240.241.254.40
   endpoints:
   - address: 203.0.113.1
     labels:
@@ -352,7 +352,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.5
+  - 240.241.231.9
   exportTo:
   - .
   hosts:
@@ -375,7 +375,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.5
+  - 240.241.231.9
   endpoints:
   - address: 203.0.113.1
     labels:
@@ -517,7 +517,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.4
+  - 240.241.199.15
   exportTo:
   - .
   hosts:
@@ -540,7 +540,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.4
+  - 240.241.199.15
   endpoints:
   - address: 203.0.113.1
     labels:
@@ -682,7 +682,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.2
+  - 240.241.38.177
   endpoints:
   - address: printer.shop.svc.cluster.local
     labels:
@@ -799,7 +799,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.140.154
   endpoints:
   - address: stock.shop.svc.cluster.local
     labels:

@@ -22,7 +22,7 @@ metadata:
   namespace: istio-system
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.248.126
   endpoints:
   - address: catalog.istio-system.svc.cluster.local
     labels:

@@ -54,7 +54,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.172.185
   endpoints:
   - address: catalog.shop.svc.cluster.local
     labels:
@@ -81,7 +81,7 @@ metadata:
   namespace: tools
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.172.185
   endpoints:
   - address: catalog.shop.svc.cluster.local
     labels:
@@ -257,7 +257,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.2
+  - 240.241.200.167
   endpoints:
   - address: metrics.tools.svc.cluster.local
     labels:

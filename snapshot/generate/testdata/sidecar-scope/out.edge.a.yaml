@@ -43,7 +43,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.4
+  - 240.241.115.27
   exportTo:
   - .
   hosts:
@@ -66,7 +66,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.4
+  - 240.241.115.27
   endpoints:
   - address: 192.0.2.20
     labels:
@@ -164,7 +164,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.3
+  - 240.241.86.110
   exportTo:
   - .
   hosts:
@@ -187,7 +187,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.3
+  - 240.241.86.110
   endpoints:
   - address: 192.0.2.20
     labels:
@@ -285,7 +285,7 @@ metadata:
   namespace: istio-system
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.172.185
   endpoints:
   - address: catalog.shop.svc.cluster.local
     labels:
@@ -312,7 +312,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.172.185
   endpoints:
   - address: catalog.shop.svc.cluster.local
     labels:

@@ -55,7 +55,7 @@ metadata:
   namespace: istio-system
 spec:
   addresses:
-  - 240.241.0.4
+  - 240.241.115.27
   endpoints:
   - address: ledger.depot.svc.cluster.local
     labels:
@@ -82,7 +82,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.4
+  - 240.241.115.27
   endpoints:
   - address: ledger.depot.svc.cluster.local
     labels:
@@ -238,7 +238,7 @@ metadata:
   namespace: istio-system
 spec:
   addresses:
-  - 240.241.0.3
+  - 240.241.86.110
   endpoints:
   - address: stock.depot.svc.cluster.local
     labels:
@@ -265,7 +265,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.3
+  - 240.241.86.110
   endpoints:
   - address: stock.depot.svc.cluster.local
     labels:
@@ -421,7 +421,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.172.185
   endpoints:
   - address: 192.0.2.10
     labels:
@@ -452,7 +452,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.172.185
   exportTo:
   - .
   hosts:

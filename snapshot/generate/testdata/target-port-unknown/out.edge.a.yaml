@@ -49,7 +49,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.3
+  - 240.241.177.69
   endpoints:
   - address: plain.shop.svc.cluster.local
   exportTo:
@@ -129,7 +129,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.2
+  - 240.241.102.98
   endpoints:
   - address: several.shop.svc.cluster.local
     labels:
@@ -302,7 +302,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.158.202
   endpoints:
   - address: single.shop.svc.cluster.local
     labels:

@@ -22,7 +22,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.254.138
   endpoints:
   - address: 192.0.2.10
     labels:
@@ -53,7 +53,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.254.138
   exportTo:
   - .
   hosts:

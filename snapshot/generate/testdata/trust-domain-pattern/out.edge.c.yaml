@@ -22,7 +22,7 @@ metadata:
   namespace: kiosks
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.172.185
   endpoints:
   - address: 192.0.2.10
     labels:
@@ -52,7 +52,7 @@ metadata:
   namespace: kiosks
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.172.185
   exportTo:
   - .
   hosts:
@@ -75,7 +75,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.172.185
   endpoints:
   - address: 192.0.2.10
     labels:
@@ -105,7 +105,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.241.0.1
+  - 240.241.172.185
   exportTo:
   - .
   hosts:
