@@ -160,11 +160,11 @@ func (c *Cache) Rebuild(snap *Snapshot, old, next *state.Set, changes []state.Ch
 	var d clusterDelta
 	for _, unit := range stage.Units() {
 		was, _ := snap.units.Get(unit)
-		var is *generated
+		var is unitOutput
 		if o := next.Get(unit); o != nil && plan.Concerns(next, o, record) {
-			is, _ = b.generate(next, o, record, nil, false)
+			is, _ = b.generate(next, o, record, stage.Parts(unit), unitOutput{}, false)
 		}
-		d.add(unit, was, is)
+		d.add(unit, stage.Parts(unit), was, is)
 	}
 	return newSnapshot(record, next.Revision(), c.pool.nextView(snap.view, d))
 }

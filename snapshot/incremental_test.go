@@ -167,7 +167,7 @@ func describeSnapshot(snap *Snapshot) []string {
 		out = append(out, fmt.Sprint(resource.Types[id].Kind, " ", snap.Resources(id).Version(), " ", snap.Resources(id).Len(), " over xDS ", snap.XDSResources(id).Len()))
 	}
 	for _, made := range snap.unitsBelow("") {
-		for _, o := range made.objects {
+		for _, o := range made.objects() {
 			out = append(out, o.FullName()+" by "+fmt.Sprint(o.Origins))
 		}
 	}

@@ -32,7 +32,7 @@ type setKey struct {
 func newResourcePool() *resourcePool {
 	p := &resourcePool{}
 	p.empty = p.views.getOrCreate(setHash{}, func() *view {
-		return &view{units: &btree.Map[intent.Path, *generated]{}, summary: &viewSummary{}, origins: func() originIndex { return nil }}
+		return &view{units: &btree.Map[intent.Path, unitOutput]{}, summary: &viewSummary{}, origins: func() originIndex { return nil }}
 	})
 	for id, t := range resource.Types {
 		p.empty.types[id] = p.getOrCreate(t, setHash{}, func() *ResourceSet { return &ResourceSet{objects: &btree.Map[string, *resource.Resource]{}} })

@@ -450,7 +450,7 @@ func TestRetentionsOfRandomHistories(t *testing.T) {
 func checkRetainedObjects(rt *rapid.T, snap, plain *Snapshot) {
 	made := 0
 	for _, unit := range snap.unitsBelow("") {
-		made += len(unit.objects)
+		made += len(unit.objects())
 	}
 	if made != snap.Len() {
 		rt.Fatalf("units of %s make objects of the same name", snap.Cluster)

@@ -77,12 +77,12 @@ func (s *Snapshot) Len() int {
 func (s *Snapshot) ObjectsOf(p intent.Path) []*resource.Resource {
 	var out []*resource.Resource
 	seen := map[intent.Path]bool{}
-	take := func(unit intent.Path, made *generated) {
+	take := func(unit intent.Path, made unitOutput) {
 		if seen[unit] {
 			return
 		}
 		seen[unit] = true
-		for _, o := range made.objects {
+		for _, o := range made.objects() {
 			if slices.ContainsFunc(o.Origins, func(origin intent.Path) bool { return origin.IsWithin(p) }) {
 				out = append(out, o)
 			}
@@ -92,8 +92,8 @@ func (s *Snapshot) ObjectsOf(p intent.Path) []*resource.Resource {
 		take(unit, made)
 	}
 	for _, made := range s.unitsBelow(p) {
-		if other, ok := s.units.Get(made.owner); ok {
-			take(made.owner, other)
+		if other, ok := s.units.Get(made.owner()); ok {
+			take(made.owner(), other)
 		}
 	}
 	for unit, made := range s.unitsBelow(intent.RetentionsPath) {
@@ -107,7 +107,7 @@ func (s *Snapshot) ObjectsOf(p intent.Path) []*resource.Resource {
 func (s *Snapshot) Problems(p intent.Path) []plan.Problem {
 	var out []plan.Problem
 	for _, made := range s.unitsBelow(p) {
-		for _, problem := range made.problems {
+		for _, problem := range made.problems() {
 			if problem.Intent.IsWithin(p) || p.IsWithin(problem.Intent) {
 				out = append(out, problem)
 			}
@@ -118,10 +118,10 @@ func (s *Snapshot) Problems(p intent.Path) []plan.Problem {
 
 // unitsBelow yields the objects of the unit that p belongs to, and of all units below
 // p.
-func (s *Snapshot) unitsBelow(p intent.Path) iter.Seq2[intent.Path, *generated] {
+func (s *Snapshot) unitsBelow(p intent.Path) iter.Seq2[intent.Path, unitOutput] {
 	unit := plan.UnitOf(p)
-	return func(yield func(intent.Path, *generated) bool) {
-		s.units.Ascend(unit, func(u intent.Path, made *generated) bool {
+	return func(yield func(intent.Path, unitOutput) bool) {
+		s.units.Ascend(unit, func(u intent.Path, made unitOutput) bool {
 			if !strings.HasPrefix(string(u), string(unit)) {
 				return false
 			}

@@ -49,11 +49,10 @@ func (u *stateUpdate) applyStage(stage *diff.Diff) {
 			deltas[cluster] = nil
 		}
 	}
-	for i, unit := range units {
-		for _, m := range made[i] {
-			d := deltas[m.cluster]
-			d.add(unit, m.old, m.new)
-			if deltas[m.cluster] = d; !m.reliable {
+	for _, rebuilds := range made {
+		for _, m := range rebuilds {
+			deltas[m.cluster] = append(deltas[m.cluster], m.delta...)
+			if !m.reliable {
 				u.setSummary(m.cluster, nil)
 			}
 		}
@@ -63,31 +62,33 @@ func (u *stateUpdate) applyStage(stage *diff.Diff) {
 	}
 }
 
-// rebuild holds the old and the new output of a unit for a cluster.
+// rebuild holds the changes of a unit for a cluster.
 type rebuild struct {
 	cluster  intent.Path
-	old, new *generated
-	reliable bool // old is certain: its generator did not panic
+	delta    clusterDelta
+	reliable bool // the old output is certain: its generator did not panic
 }
 
-// rebuildUnit generates one unit again for all built clusters that it concerns. For a
-// cluster without a snapshot, it also generates the unit's old output.
+// rebuildUnit generates the changed parts of a unit again for all built clusters that it concerns.
+// For a cluster without a snapshot, it also generates the unit's old output.
 func (u *stateUpdate) rebuildUnit(stage *diff.Diff, path intent.Path) []rebuild {
-	was, is := u.old.unitBuild(stage.Old, path, stage.Clusters), u.next.unitBuild(stage.New, path, stage.Clusters)
+	was, is := u.old.unitBuild(stage, stage.Old, path), u.next.unitBuild(stage, stage.New, path)
 	var out []rebuild
 	for _, cluster := range state.UniteClusters(was.clusters, is.clusters) {
 		if !stage.Includes(cluster) || u.summaries[cluster] == nil {
 			continue
 		}
 		r := rebuild{cluster: cluster, reliable: true}
+		var old unitOutput
 		snap := u.snapshots[cluster]
 		if snap != nil {
-			r.old, _ = snap.units.Get(path)
+			old, _ = snap.units.Get(path)
 		} else {
-			r.old, r.reliable = was.forCluster(cluster, nil, false)
+			old, r.reliable = was.forCluster(cluster, unitOutput{}, false)
 		}
-		r.new, _ = is.forCluster(cluster, r.old, snap != nil)
-		if !r.reliable || r.old.orNothing().hash != r.new.orNothing().hash {
+		next, _ := is.forCluster(cluster, old, snap != nil)
+		r.delta.add(path, is.parts, old, next)
+		if !r.reliable || len(r.delta) > 0 {
 			out = append(out, r)
 		}
 	}
@@ -154,17 +155,17 @@ func (u *stateUpdate) regenerate(snap *Snapshot) clusterDelta {
 	set := u.next.set.ForCluster(snap.Cluster)
 	is := plan.ClusterUnits(set, snap.Cluster)
 	units := sorted.Unique(slices.Concat(is, snap.units.Keys()))
-	made := make([]*generated, len(units))
+	made := make([]unitOutput, len(units))
 	forEach(len(units), maxWorkers(), func(i int) {
 		if _, concerned := slices.BinarySearch(is, units[i]); concerned {
 			last, _ := snap.units.Get(units[i])
-			made[i], _ = u.next.generate(set, set.Get(units[i]), set.Get(snap.Cluster), last, true)
+			made[i], _ = u.next.generate(set, set.Get(units[i]), set.Get(snap.Cluster), plan.AllParts, last, true)
 		}
 	})
 	var d clusterDelta
 	for i, unit := range units {
 		was, _ := snap.units.Get(unit)
-		d.add(unit, was, made[i])
+		d.add(unit, plan.AllParts, was, made[i])
 	}
 	return d
 }

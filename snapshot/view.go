@@ -8,6 +8,7 @@ import (
 	"github.com/tidwall/btree"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -15,7 +16,7 @@ import (
 // once for each view, and costs each further cluster only a lookup. It is immutable.
 type view struct {
 	types   [resource.TypeCount]*ResourceSet
-	units   *btree.Map[intent.Path, *generated] // by the intent that they are generated for
+	units   *btree.Map[intent.Path, unitOutput] // by the intent that they are generated for
 	summary *viewSummary
 	origins func() originIndex
 }
@@ -26,7 +27,7 @@ type originIndex map[[sha256.Size]byte][]intent.Path
 func (v *view) indexOrigins() originIndex {
 	index := originIndex{}
 	for _, made := range v.units.Values() {
-		for _, o := range made.objects {
+		for _, o := range made.objects() {
 			index[o.Hash] = o.Origins
 		}
 	}
@@ -42,19 +43,22 @@ func (v *view) Origins(o *resource.Resource) []intent.Path {
 	return []intent.Path{""}
 }
 
-// unitChange holds the old and the new output of a unit for a cluster. Nil is no output.
+// unitChange holds the old and the new output of one part of a unit for a cluster. Nil is no output.
 type unitChange struct {
 	unit     intent.Path
+	part     int // an index of outputParts
 	old, new *generated
 }
 
 // clusterDelta has the changes for one cluster.
 type clusterDelta []unitChange
 
-// add adds a unit, unless its output is unchanged.
-func (d *clusterDelta) add(unit intent.Path, was, is *generated) {
-	if was.orNothing().hash != is.orNothing().hash {
-		*d = append(*d, unitChange{unit, was, is})
+// add adds some parts of a unit, unless their output is unchanged.
+func (d *clusterDelta) add(unit intent.Path, parts plan.Parts, was, is unitOutput) {
+	for i, part := range outputParts {
+		if parts.Has(part) && was[i].orNothing().hash != is[i].orNothing().hash {
+			*d = append(*d, unitChange{unit, i, was[i], is[i]})
+		}
 	}
 }
 
@@ -94,10 +98,12 @@ func (p *resourcePool) nextView(from *view, d clusterDelta) *view {
 		}
 	}
 	for _, c := range d {
-		if c.new == nil {
+		made, _ := next.units.Get(c.unit)
+		made[c.part] = c.new
+		if made == (unitOutput{}) {
 			next.units.Delete(c.unit)
 		} else {
-			next.units.Set(c.unit, c.new)
+			next.units.Set(c.unit, made)
 		}
 	}
 	next.origins = sync.OnceValue(next.indexOrigins)

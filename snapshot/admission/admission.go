@@ -66,7 +66,7 @@ func validateUnit(ctx context.Context, d *diff.Diff, unit *intent.Object, isWrit
 			return err
 		}
 	}
-	for class, members := range d.Classifier(d.New, unit).Partition(d.Clusters(d.New, unit)) {
+	for class, members := range d.Classifier(d.New, unit, d.Parts(unit.Path)).Partition(d.Clusters(d.New, unit)) {
 		cluster := d.New.Get(members[0])
 		if err := cmp.Or(ctx.Err(), validateDataPlane(d, unit, cluster, isWritten)); err != nil {
 			return err
@@ -113,7 +113,7 @@ func isOversized(config resource.Config) bool { return check.ValidateSize(&confi
 // wasOversized reports whether a cluster already received an oversized object for a unit.
 func wasOversized(d *diff.Diff, unit, cluster *intent.Object) bool {
 	was, record, ok := oldVersions(d, unit, cluster)
-	return ok && slices.ContainsFunc(d.Classifier(d.Old, was).ClassOf(record).Output().Configs, isOversized)
+	return ok && slices.ContainsFunc(d.Classifier(d.Old, was, plan.AllParts).ClassOf(record).Output().Configs, isOversized)
 }
 
 // oldVersions returns a unit and a cluster as they were before the write, and whether the cluster received the unit.

@@ -24,8 +24,9 @@ type classes struct {
 }
 
 type unitKey struct {
-	set  *state.Set
-	unit *intent.Object
+	set   *state.Set
+	unit  *intent.Object
+	parts plan.Parts
 }
 
 // A Classifier divides the clusters of one unit in one Set into classes.
@@ -39,15 +40,15 @@ type Classifier struct {
 	last    *Class
 }
 
-// Classifier returns the classifier for any unit of a Set.
-func (d *Diff) Classifier(set *state.Set, unit *intent.Object) *Classifier {
-	key := unitKey{set, unit}
+// Classifier returns the classifier for some parts of any unit of a Set.
+func (d *Diff) Classifier(set *state.Set, unit *intent.Object, parts plan.Parts) *Classifier {
+	key := unitKey{set, unit, parts}
 	c := d.classes.byUnit[key]
 	if c == nil {
 		if d.classes.byUnit == nil {
 			d.classes.byUnit = map[unitKey]*Classifier{}
 		}
-		c = &Classifier{unitKey: key, all: d.classes, keyOf: plan.VariantsOf(set, unit), byKey: map[plan.Variant]*Class{}}
+		c = &Classifier{unitKey: key, all: d.classes, keyOf: plan.VariantsOf(set, unit, parts), byKey: map[plan.Variant]*Class{}}
 		d.classes.byUnit[key] = c
 	}
 	return c
@@ -80,7 +81,7 @@ func (c *Classifier) Partition(clusters []intent.Path) iter.Seq2[*Class, []inten
 	}
 }
 
-// A Class stands for the clusters that receive the same objects for one unit.
+// A Class stands for the clusters that receive the same objects for the parts of a [Classifier].
 type Class struct {
 	ID int // unique within a Diff, and never 0
 
@@ -99,7 +100,12 @@ type Output struct {
 
 // Generate returns the output of a unit for one of its clusters, without sharing any work.
 func Generate(set *state.Set, unit, cluster *intent.Object) *Output {
-	out := &Output{Plan: plan.Build(set, unit, cluster)}
+	return GenerateParts(set, unit, cluster, plan.AllParts)
+}
+
+// GenerateParts is like [Generate] for some parts of the unit.
+func GenerateParts(set *state.Set, unit, cluster *intent.Object, parts plan.Parts) *Output {
+	out := &Output{Plan: plan.BuildParts(set, unit, cluster, parts)}
 	out.Configs, out.Problems = generate.Configs(out.Plan)
 	return out
 }
@@ -109,7 +115,7 @@ func (c *Class) Output() *Output {
 	if c.output != nil {
 		return c.output
 	}
-	out, all := Generate(c.classifier.set, c.classifier.unit, c.sample), c.classifier.all
+	out, all := GenerateParts(c.classifier.set, c.classifier.unit, c.sample, c.classifier.parts), c.classifier.all
 	if all.keptBytes < maxKeptBytes {
 		c.output = out
 		for i := range out.Configs {

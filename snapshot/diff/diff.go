@@ -13,10 +13,11 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/affected"
+	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
 // A Diff compares two Sets. It computes its results on demand and keeps them. It is not safe for concurrent use,
-// except for [Diff.Units], [Diff.Clusters] and [Diff.Includes].
+// except for [Diff.Units], [Diff.Parts], [Diff.Clusters] and [Diff.Includes].
 type Diff struct {
 	Old, New *state.Set
 	Changes  []state.Change // the objects that differ between the Sets
@@ -31,12 +32,14 @@ type scope struct {
 	units      []intent.Path
 	written    map[intent.Path]bool
 	clustersOf affected.ClusterLister
+	partsOf    func(unit intent.Path) plan.Parts
 }
 
 // New returns the comparison of two Sets that differ by some changes. It ignores their rollouts.
 func New(old, next *state.Set, changes []state.Change) *Diff {
 	return &Diff{Old: old, New: next, Changes: changes, classes: &classes{}, scope: sync.OnceValue(func() (s scope) {
 		s.units, s.written, s.clustersOf = affected.ChangedClusters(old, next, changes)
+		s.partsOf = affected.Parts(old, next, changes)
 		return s
 	})}
 }
@@ -49,6 +52,9 @@ func OfRollout(set *state.Set, rollout *intent.Object) *Diff {
 
 // Units returns the units whose objects may differ, in path order. The caller may modify the list.
 func (d *Diff) Units() []intent.Path { return slices.Clone(d.scope().units) }
+
+// Parts returns the parts of one of the [Diff.Units] that may differ.
+func (d *Diff) Parts(unit intent.Path) plan.Parts { return d.scope().partsOf(unit) }
 
 // WrittenClusters yields the clusters whose records were created, changed or deleted.
 func (d *Diff) WrittenClusters() iter.Seq[intent.Path] { return maps.Keys(d.scope().written) }

@@ -135,7 +135,7 @@ func (d *Diff) classesInOrder(set *state.Set, path intent.Path) ([]intent.Path, 
 	if len(clusters) == 0 {
 		return nil, func(intent.Path) *Class { return nil }
 	}
-	classifier, records := d.Classifier(set, unit), set.RecordsOf(clusters)
+	classifier, records := d.Classifier(set, unit, d.Parts(path)), set.RecordsOf(clusters)
 	return clusters, func(cluster intent.Path) *Class {
 		for len(records) > 0 && records[0].Path < cluster {
 			records = records[1:]

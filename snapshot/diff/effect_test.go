@@ -7,6 +7,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
 func TestEffects(t *testing.T) {
@@ -51,7 +52,7 @@ func TestEqualClustersShareOneOutput(t *testing.T) {
 	d, unit := New(set, set, nil), set.Get(fleettest.ChainInbound("local-0"))
 	outputs := map[*Output]bool{}
 	for _, cluster := range set.RecordsOf(set.ServerClusters(unit)) {
-		outputs[d.Classifier(set, unit).ClassOf(cluster).Output()] = true
+		outputs[d.Classifier(set, unit, plan.AllParts).ClassOf(cluster).Output()] = true
 	}
 	if len(outputs) != 1 {
 		t.Errorf("five equal shops have %d outputs, want 1", len(outputs))

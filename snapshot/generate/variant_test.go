@@ -24,6 +24,42 @@ import (
 func checkVariants(t testing.TB, set *state.Set) {
 	t.Helper()
 	set = withTwins(t, set)
+	checkParts(t, set)
+	checkVariantsOf(t, set, plan.AllParts)
+	checkVariantsOf(t, set, plan.AccessPart)
+}
+
+// checkParts checks that each object and each problem of a unit is in exactly one of its parts.
+func checkParts(t testing.TB, set *state.Set) {
+	t.Helper()
+	for cluster := range set.List(intent.KindCluster, "") {
+		for _, path := range plan.ClusterUnits(set, cluster.Path) {
+			unit := set.Get(path)
+			want := describeParts(set, unit, cluster, plan.AllParts)
+			if got := describeParts(set, unit, cluster, plan.RoutingPart, plan.AccessPart); !slices.Equal(want, got) {
+				t.Fatalf("%s on %s (-whole +parts):\n%s", path, cluster.Path, cmp.Diff(want, got))
+			}
+		}
+	}
+}
+
+// describeParts generates each selection of parts separately, and lists all objects and problems in order.
+func describeParts(set *state.Set, unit, cluster *intent.Object, selections ...plan.Parts) (out []string) {
+	for _, parts := range selections {
+		configs, problems := generate.Configs(plan.BuildParts(set, unit, cluster, parts))
+		for _, p := range problems {
+			out = append(out, fmt.Sprint(p))
+		}
+		for _, c := range configs {
+			out = append(out, fmt.Sprint(nameOf(&c), c.Labels, c.Annotations, c.Revision, c.Origins, resource.MustMarshal(c.Spec)))
+		}
+	}
+	slices.Sort(out)
+	return out
+}
+
+func checkVariantsOf(t testing.TB, set *state.Set, parts plan.Parts) {
+	t.Helper()
 	type key struct {
 		unit    intent.Path
 		variant plan.Variant
@@ -36,18 +72,14 @@ func checkVariants(t testing.TB, set *state.Set) {
 		}
 		for _, path := range plan.ClusterUnits(set, cluster.Path) {
 			unit := set.Get(path)
-			variantOf := plan.VariantsOf(set, unit)
+			variantOf := plan.VariantsOf(set, unit, parts)
 			for _, record := range records {
 				k := key{path, variantOf(record)}
 				if !k.variant.IsShared() || k.variant != variantOf(cluster) {
 					continue
 				}
-				configs, problems := generate.Configs(plan.Build(set, unit, record))
-				got := []string{fmt.Sprint(problems)}
-				for _, c := range configs {
-					got = append(got, fmt.Sprint(nameOf(&c), c.Labels, c.Annotations, c.Revision, resource.MustMarshal(c.Spec)))
-				}
-				if want := known[k]; want != nil && !slices.Equal(want, got) {
+				got := describeParts(set, unit, record, parts)
+				if want, ok := known[k]; ok && !slices.Equal(want, got) {
 					t.Fatalf("%s differs within a variant, on %s:\n%s", path, cluster.Path, cmp.Diff(want, got))
 				}
 				known[k] = got
@@ -97,7 +129,7 @@ func TestShopsShareVariants(t *testing.T) {
 		set := fleettest.Shops(t, chain).Set()
 		first, second := set.Get(fleettest.ShopPath(0)), set.Get(fleettest.ShopPath(1))
 		for _, unit := range plan.ClusterUnits(set, first.Path) {
-			if variantOf := plan.VariantsOf(set, set.Get(unit)); variantOf(first) != variantOf(second) {
+			if variantOf := plan.VariantsOf(set, set.Get(unit), plan.AllParts); variantOf(first) != variantOf(second) {
 				t.Errorf("%+v: two shops have different variants of %s", chain, unit)
 			}
 		}

@@ -163,7 +163,7 @@ func (p *project) checkUnit(d *diff.Diff, unit *intent.Object) (faults []string)
 	if unit.Kind() == intent.KindIstioResource { // its claims are its object, which is the same everywhere
 		return nil
 	}
-	for class := range d.Classifier(d.New, unit).Partition(clusters) {
+	for class := range d.Classifier(d.New, unit, plan.AllParts).Partition(clusters) {
 		out := class.Output()
 		configs := out.Configs
 		scope.plan = out.Plan

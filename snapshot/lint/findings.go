@@ -111,7 +111,7 @@ func (c *clusterChange) key() string {
 	add := func(set *state.Set, units []intent.Path) {
 		record := set.Get(c.cluster)
 		for _, unit := range units {
-			key = binary.AppendUvarint(key, uint64(c.Classifier(set, set.Get(unit)).ClassOf(record).ID))
+			key = binary.AppendUvarint(key, uint64(c.Classifier(set, set.Get(unit), plan.AllParts).ClassOf(record).ID))
 		}
 		key = append(key, 0)
 	}
@@ -124,7 +124,7 @@ func (c *clusterChange) key() string {
 // configsOf returns the cluster's objects for several units.
 func (c *clusterChange) configsOf(set *state.Set, units []intent.Path) (out []resource.Config) {
 	for _, unit := range units {
-		out = append(out, c.Classifier(set, set.Get(unit)).ClassOf(set.Get(c.cluster)).Output().Configs...)
+		out = append(out, c.Classifier(set, set.Get(unit), plan.AllParts).ClassOf(set.Get(c.cluster)).Output().Configs...)
 	}
 	return out
 }

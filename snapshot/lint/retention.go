@@ -102,7 +102,7 @@ func findLostRoutes(old, next *state.Set, was, is *intent.Object, clusters []int
 		_, isServer := slices.BinarySearch(all, cluster)
 		return !isServer || next.Get(cluster) == nil
 	})
-	parts := plan.VariantsOf(old, was).Partition(old, servers)
+	parts := plan.VariantsOf(old, was, plan.AllParts).Partition(old, servers)
 	var former []intent.Path
 	for _, o := range old.Retentions(was) {
 		former = state.UniteClusters(former, old.FormerServers(o.Spec.(*intent.RetentionSpec)))
@@ -142,7 +142,7 @@ func findLostRoutes(old, next *state.Set, was, is *intent.Object, clusters []int
 // serverVariants is [plan.VariantsOf], except that the clusters without the service share nothing: a retention
 // may keep it on some of them.
 func serverVariants(set *state.Set, inbound *intent.Object) plan.VariantFunc {
-	variantOf, servers := plan.VariantsOf(set, inbound), set.ServerClusters(inbound)
+	variantOf, servers := plan.VariantsOf(set, inbound, plan.AllParts), set.ServerClusters(inbound)
 	return func(cluster *intent.Object) plan.Variant {
 		if _, isServer := slices.BinarySearch(servers, cluster.Path); isServer {
 			return variantOf(cluster)

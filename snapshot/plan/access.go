@@ -70,7 +70,7 @@ type Addresses struct {
 // Other data planes enforce the same.
 func SidecarAccess(set *state.Set, inbound, cluster *intent.Object) *Unit {
 	u := &Unit{Source: sourceOf(inbound), Cluster: newCluster(cluster), Inbound: &Inbound{}}
-	p := newService(set, inbound, cluster, nil)
+	p := newServiceWithoutEndpoints(set, inbound, cluster, nil)
 	if !p.IsLocal && IsRetainedOn(set, inbound, cluster) {
 		p = newFormerService(set, inbound, cluster)
 	}

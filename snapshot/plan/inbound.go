@@ -12,22 +12,28 @@ type Inbound struct {
 }
 
 // planInbound returns nil on clusters where the service does not run.
-func planInbound(p *service, out *report) *Inbound {
+func planInbound(p *service, parts Parts, out *report) *Inbound {
 	if !p.IsLocal {
 		return nil
 	}
-	in := &Inbound{Pods: p.Pods, NetworkPolicy: planNetworkPolicy(p, out)}
+	in := &Inbound{Pods: p.Pods}
+	if parts.Has(RoutingPart) && p.IsInMesh && !p.isFormer { // only the ingress gateways of other clusters call a former server
+		in.Ingress = planIngress(p, out)
+	}
+	if parts.Has(AccessPart) {
+		planPodPolicies(p, in, out)
+	}
+	return in
+}
+
+// planPodPolicies adds the [AccessPart] to in. It must not depend on endpoints or routes.
+func planPodPolicies(p *service, in *Inbound, out *report) {
+	in.NetworkPolicy = planNetworkPolicy(p, out)
 	open := openPorts(p, p.inbound, out)
 	if !p.IsInMesh {
-		return in
+		return
 	}
-	var ingress *Ingress
-	if p.isFormer { // only the ingress gateways of other clusters still call
-		ingress = newIngress(p, out)
-	} else {
-		ingress = planIngress(p, out)
-		in.Ingress = ingress
-	}
+	ingress := newIngress(p, nil)
 	in.MutualTLS, in.Access = planMutualTLS(p, out), planAccess(p, ingress, out)
 	for i, policy := range in.Access.Policies {
 		in.HasAuditLog = in.HasAuditLog || policy.IsDryRun && logsAudit(p)
@@ -39,5 +45,4 @@ func planInbound(p *service, out *report) *Inbound {
 		in.Access = accessBehindWaypoint(p, in.Access, out)
 	}
 	in.Access.Policies = append(in.Access.Policies, openPortPolicies(p, open)...)
-	return in
 }

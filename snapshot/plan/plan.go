@@ -35,10 +35,20 @@ func sourceOf(o *intent.Object) Source { return Source{Path: o.Path, CreatedAt: 
 
 // Build returns the plan of a unit for one of its [UnitClusters].
 func Build(set *state.Set, unit, cluster *intent.Object) *Unit {
+	return BuildParts(set, unit, cluster, AllParts)
+}
+
+// BuildParts is like [Build] for some parts of the unit.
+func BuildParts(set *state.Set, unit, cluster *intent.Object, parts Parts) *Unit {
 	u := &Unit{Source: sourceOf(unit), Cluster: newCluster(cluster)}
+	if !parts.Has(PartsOn(set, unit, cluster)) {
+		return u
+	}
 	out := &report{}
 	for _, c := range set.LostConflicts(unit, cluster.Path) {
-		out.problems = append(out.problems, ConflictProblem(unit.Path, &c))
+		if parts.Has(RoutingPart) {
+			out.problems = append(out.problems, ConflictProblem(unit.Path, &c))
+		}
 		if c.Part == state.WholeIntent {
 			u.Problems = out.problems
 			return u
@@ -63,8 +73,14 @@ func Build(set *state.Set, unit, cluster *intent.Object) *Unit {
 	case *intent.RetentionSpec:
 		u.Retained = planRetention(set, unit, cluster)
 	default:
-		p := newService(set, unit, cluster, out)
-		u.Service, u.Inbound = planService(p, out), planInbound(p.ofInbound(), out)
+		var p *service
+		if parts.Has(RoutingPart) {
+			p = newService(set, unit, cluster, out)
+			u.Service = planService(p, out)
+		} else {
+			p = newServiceWithoutEndpoints(set, unit, cluster, nil)
+		}
+		u.Inbound = planInbound(p.ofInbound(), parts, out)
 		if len(p.inbounds) > 1 { // the others report their own problems
 			out.problems = slices.DeleteFunc(out.problems, func(problem Problem) bool { return !problem.Intent.IsWithin(unit.Path) })
 		}

@@ -92,7 +92,7 @@ func planRetention(set *state.Set, retention, cluster *intent.Object) (out []Ret
 	}
 	for _, inbound := range inbounds {
 		p := newFormerService(set, inbound, cluster)
-		retained := RetainedInbound{Source: sourceOf(inbound), Inbound: planInbound(p.ofInbound(), nil)}
+		retained := RetainedInbound{Source: sourceOf(inbound), Inbound: planInbound(p.ofInbound(), AllParts, nil)}
 		if p.EastWestGateway != nil {
 			retained.Service = planService(p, nil)
 		}

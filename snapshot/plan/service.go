@@ -97,33 +97,39 @@ type service struct {
 // newService finds the clients and the endpoints of an inbound's service. It leaves out
 // missing parts, such as the address of another cluster's gateway, and reports them.
 func newService(set *state.Set, inbound, cluster *intent.Object, out *report) *service {
-	p := describeService(set, inbound, cluster)
-	spec := p.spec
-	if p.IsLocal {
-		p.overlapping = overlappingInbounds(set, inbound, cluster.Path)
-		p.Pods = newPods(p)
-	}
+	p := newServiceWithoutEndpoints(set, inbound, cluster, out)
 	switch {
 	case len(set.ServerClusters(inbound)) == 0:
-		out.problem(inbound.Path, "the service runs on no cluster: add app %s to the placements of its group", spec.App)
+		out.problem(inbound.Path, "the service runs on no cluster: add app %s to the placements of its group", p.spec.App)
 	case len(p.servers) == 0:
 		reportEmptyScope(p, out)
 	case !p.IsInMesh:
 		findIngressGateways(p, out)
-	default:
-		if planAmbient(p, out); p.IsLocal {
+	case len(p.Callers) > 0:
+		findEndpoints(p, out)
+		findNameConflict(p, out)
+		checkHeadless(p, out)
+	case p.IsLocal && p.hasSpanningIngress():
+		findEndpoints(p, nil) // an ingress works without the other clusters
+	}
+	if account := serviceAccountOf(set, inbound.Path.Group(), p.spec.App); account != "" && p.needsServerIdentities() {
+		p.Identities = identities(trustDomains(set, p.servers), []string{p.Namespace}, account)
+	}
+	return p
+}
+
+// newServiceWithoutEndpoints returns as much of a service as the policies of its pods depend on.
+func newServiceWithoutEndpoints(set *state.Set, inbound, cluster *intent.Object, out *report) *service {
+	p := describeService(set, inbound, cluster)
+	if p.IsLocal {
+		p.overlapping = overlappingInbounds(set, inbound, cluster.Path)
+		p.Pods = newPods(p)
+	}
+	if p.IsInMesh && len(p.servers) > 0 {
+		planAmbient(p, out)
+		if p.IsLocal {
 			findEastWestGateway(p, out)
 		}
-		if len(p.Callers) > 0 {
-			findEndpoints(p, out)
-			findNameConflict(p, out)
-			checkHeadless(p, out)
-		} else if p.IsLocal && p.hasSpanningIngress() {
-			findEndpoints(p, nil) // an ingress works without the other clusters
-		}
-	}
-	if !p.needsServerIdentities() {
-		p.Identities = nil
 	}
 	return p
 }
@@ -132,7 +138,7 @@ func newService(set *state.Set, inbound, cluster *intent.Object, out *report) *s
 // that cluster are not in the plan: they follow the app.
 func newFormerService(set *state.Set, inbound, cluster *intent.Object) *service {
 	p := describeService(set, inbound, cluster)
-	p.IsLocal, p.isFormer, p.Callers, p.Identities = true, true, nil, nil
+	p.IsLocal, p.isFormer, p.Callers = true, true, nil
 	p.overlapping = slices.Collect(set.InboundsWithSamePods(inbound))
 	p.Pods = newPods(p)
 	findEastWestGateway(p, nil)
@@ -170,9 +176,6 @@ func describeService(set *state.Set, inbound, cluster *intent.Object) *service {
 	}
 	p.Callers = callerNamespaces(p.clients)
 	p.rules = RoutingRules(set, inbounds)
-	if account := serviceAccountOf(set, inbound.Path.Group(), spec.App); account != "" {
-		p.Identities = identities(trustDomains(set, p.servers), []string{p.Namespace}, account)
-	}
 	return p
 }
 

@@ -11,7 +11,7 @@ import (
 // UnitKinds are the kinds of intents for which objects are generated: an inbound
 // together with everything below it, an outbound, an Istio resource, and a group,
 // which has the objects that its namespace needs once. The result of an external generator
-// and a retention are treated like intents. After a change, whole units are generated again.
+// and a retention are treated like intents. After a change, units or their [Parts] are generated again.
 var UnitKinds = []intent.Kind{intent.KindGroup, intent.KindInbound, intent.KindOutbound, intent.KindIstioResource, intent.KindGeneratorResult, intent.KindRetention}
 
 // UnitClusters lists the clusters that get objects of a unit, in path order. Callers must not modify the list.

@@ -47,9 +47,9 @@ func OwnVariant(cluster *intent.Object) Variant { return Variant{cluster: cluste
 // maxRelated limits the other intents that a variant covers. A unit with more shares nothing.
 const maxRelated = 64
 
-// VariantsOf returns the variants of a unit. Clusters share nothing where the objects name them, or
-// list the other clusters that they fail over to.
-func VariantsOf(set *state.Set, unit *intent.Object) VariantFunc {
+// VariantsOf returns the variants of some parts of a unit. Clusters share nothing where the objects name them,
+// or list the other clusters that they fail over to.
+func VariantsOf(set *state.Set, unit *intent.Object, parts Parts) VariantFunc {
 	switch spec := unit.Spec.(type) {
 	case *intent.IstioResourceSpec:
 		if !spec.Clusters.IsSingle() && len(set.Conflicts(unit)) == 0 {
@@ -60,7 +60,7 @@ func VariantsOf(set *state.Set, unit *intent.Object) VariantFunc {
 	case *intent.GroupSpec:
 		return groupVariants(set, unit)
 	case *intent.InboundSpec:
-		return inboundVariants(set, unit)
+		return inboundVariants(set, unit, parts)
 	}
 	return OwnVariant
 }
@@ -176,7 +176,7 @@ type relatedService struct {
 	isExposed bool
 }
 
-func inboundVariants(set *state.Set, inbound *intent.Object) VariantFunc {
+func inboundVariants(set *state.Set, inbound *intent.Object, parts Parts) VariantFunc {
 	clusters := len(set.ServerClusters(inbound)) // of the largest placement
 	for client := range set.List(intent.KindClient, inbound.Path) {
 		clusters = max(clusters, len(set.ClientClusters(client)))
@@ -201,7 +201,9 @@ func inboundVariants(set *state.Set, inbound *intent.Object) VariantFunc {
 	for _, in := range related {
 		spec := in.Spec.(*intent.InboundSpec)
 		s := relatedService{servers: set.ServerClusters(in), scope: set.Reach(in).Scope(), isExposed: spec.ExternalSupport}
-		s.isUnique = !isComplete || s.scope != intent.ScopeDefault && s.scope != intent.ScopeCluster
+		hasPeers := s.scope != intent.ScopeDefault && s.scope != intent.ScopeCluster
+		listsPeers := parts.Has(RoutingPart) || s.isExposed // policies list the ingress gateways of the other servers
+		s.isUnique = !isComplete || hasPeers && listsPeers
 		addApp(in.Path.Group(), spec.App)
 		for client := range set.List(intent.KindClient, in.Path) {
 			addApp(intent.ClientGroup(client), client.Spec.(*intent.ClientSpec).App)

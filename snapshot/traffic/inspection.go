@@ -340,15 +340,15 @@ func (u *contributor) numberOf(cluster *intent.Object) int {
 
 func (c *inspection) contributorsOf(set *state.Set, t *target, root string) []*contributor {
 	out := []*contributor{}
-	add := func(unit *intent.Object, clusters []intent.Path) {
-		out = append(out, &contributor{clusters: state.CommonClusters(clusters, t.clusters), Classifier: c.diff.Classifier(set, unit)})
+	add := func(unit *intent.Object, parts plan.Parts, clusters []intent.Path) {
+		out = append(out, &contributor{clusters: state.CommonClusters(clusters, t.clusters), Classifier: c.diff.Classifier(set, unit, parts)})
 	}
 	for _, inbound := range selectingInbounds(set, t) {
-		add(inbound, set.ServerClusters(inbound))
+		add(inbound, plan.AccessPart, set.ServerClusters(inbound))
 	}
 	for _, policy := range c.resourcesOf(set, t, root) {
 		unit := set.Get(policy.unit)
-		add(unit, plan.UnitClusters(set, unit))
+		add(unit, plan.AllParts, plan.UnitClusters(set, unit))
 	}
 	return out
 }

@@ -36,7 +36,7 @@ type protection struct {
 func (p *protection) addInbound(d *diff.Diff, inbound, cluster *intent.Object) {
 	u := plan.SidecarAccess(p.set, inbound, cluster)
 	if !inbound.Spec.(*intent.InboundSpec).HasSidecar() {
-		u = d.Classifier(p.set, inbound).ClassOf(cluster).Output().Plan
+		u = d.Classifier(p.set, inbound, plan.AllParts).ClassOf(cluster).Output().Plan
 	}
 	p.inbounds = append(p.inbounds, inbound)
 	configs := generate.SidecarPolicies(u)

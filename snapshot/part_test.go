@@ -1,0 +1,112 @@
+package snapshot
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/fleettest"
+)
+
+// TestIncrementalBuildAfterEditOfAccessPoints deletes and adds the access points of random fleets. The cache then
+// generates only the access parts of most services, and must miss no change of a waypoint or a gateway.
+func TestIncrementalBuildAfterEditOfAccessPoints(t *testing.T) {
+	for _, seed := range fleettest.FleetSeeds() {
+		roll := fleettest.SeededDice(seed)
+		m := fleettest.RandomFleet(t, roll, fleettest.FleetSize{Clusters: 5, Groups: 3, PerGroup: 4, Namespaces: 2}, fleettest.NewTally()).Store
+		var ops []intent.Op
+		for o := range m.Set().List(intent.KindAccessPoint, "") {
+			ops = append(ops, fleettest.RemoveOp(o.Path))
+		}
+		for client := range m.Set().List(intent.KindClient, "") {
+			spec := fleettest.AccessPointSpec("GET")
+			spec.Action = []intent.Action{intent.Allow, intent.Deny}[roll("action", 2)]
+			ops = append(ops, fleettest.PutOp(t, client.Path+"/access-points/added", spec))
+		}
+
+		watched, unwatched := newBuiltCache(m), newCache(m)
+		unwatched.buildAll(m.Set())
+		for batch := range slices.Chunk(ops, 3) {
+			for _, op := range batch {
+				_ = m.Apply(op) // some random writes are invalid
+			}
+			watched.buildAll(m.Set())
+			unwatched.buildAll(m.Set())
+			for cluster, want := range snapshotsOf(m.Set(), newBuiltCache(m)) {
+				got := watched.Snapshot(cluster)
+				if diff := cmp.Diff(describeSnapshot(want), describeSnapshot(got)) + cmp.Diff(want.Problems(""), got.Problems("")); diff != "" {
+					t.Fatalf("fleet-seed=%d: %s (-built at once +kept current):\n%s", seed, cluster, diff)
+				}
+				if got := unwatched.Summary(cluster); got.View() != want.Summary().View() || !got.hasSameContent(want.Summary()) {
+					t.Fatalf("fleet-seed=%d: the summary of %s is stale", seed, cluster)
+				}
+			}
+		}
+	}
+}
+
+func TestAccessPointIsGeneratedOncePerRegion(t *testing.T) {
+	const metric = "meshwright_snapshot_intents_built_total"
+	m := regionalMesh(t, 20)
+	cache := newBuiltCache(m)
+	before := counters(t, cache.metrics)[metric]
+	m.MustApply(t, allowPath(t, 1))
+	cache.buildAll(m.Set())
+	if got := counters(t, cache.metrics)[metric] - before; got != meshRegions {
+		t.Errorf("the service was generated %v times, want %d", got, meshRegions)
+	}
+}
+
+// BenchmarkRegionalMesh measures writes to a service on 300 clusters, from their admission to the new summaries.
+func BenchmarkRegionalMesh(b *testing.B) {
+	for name, change := range map[string]func(testing.TB, int) intent.Op{
+		"access point": allowPath,
+		"cluster":      func(t testing.TB, n int) intent.Op { return meshCluster(t, 0, n) },
+	} {
+		b.Run(name, func(b *testing.B) {
+			m := regionalMesh(b, 300)
+			cache := newCache(m)
+			cache.buildAll(m.Set())
+			for n := 1; b.Loop(); n++ {
+				if _, err := validateWrite(m.MustChange(b, change(b, n))); err != nil {
+					b.Fatal(err)
+				}
+				cache.buildAll(m.Set())
+			}
+		})
+	}
+}
+
+const meshRegions = 4
+
+// regionalMesh returns a fleet with one service. It runs on all clusters, and those of a region call each other.
+func regionalMesh(t testing.TB, clusters int) *fleettest.MemoryStore {
+	m, group := fleettest.Clusters(t, clusters), fleettest.GroupSpec("shop", 0, 0)
+	var all []int
+	for i := range clusters {
+		m.MustApply(t, meshCluster(t, i, 0))
+		all = append(all, i)
+	}
+	for i := range group.Placements {
+		group.Placements[i].Clusters = fleettest.ClusterRefs(all...)
+	}
+	service := fleettest.ServiceOps(t, 0, 0)
+	service[0].Object.Spec.(*intent.InboundSpec).Scope = intent.ScopeRegion
+	m.MustApply(t, append(fleettest.GroupOps(t, 0, group), service...)...)
+	return m
+}
+
+func meshCluster(t testing.TB, i, version int) intent.Op {
+	spec := fleettest.ClusterSpec(i)
+	spec.Region, spec.TrustDomain = fmt.Sprint("r", i%meshRegions), fmt.Sprintf("site-%d-%d.example", i, version)
+	return fleettest.PutOp(t, fleettest.ClusterPath(i), spec)
+}
+
+func allowPath(t testing.TB, n int) intent.Op {
+	spec := fleettest.AccessPointSpec("GET")
+	spec.URL = []string{fmt.Sprint("/", n)}
+	return fleettest.PutOp(t, fleettest.InboundPath(0, 0)+"/clients/c/access-points/ap", spec)
+}
