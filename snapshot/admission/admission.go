@@ -102,10 +102,11 @@ func validateConfig(d *diff.Diff, config *resource.Config, unit, cluster *intent
 	if unit.Kind() == intent.KindIstioResource {
 		return nil
 	}
-	if isOversized(*config) && (!isWritten || wasOversized(d, unit, cluster)) {
+	err := check.ValidateForCluster(config, unit, cluster.Path)
+	if err != nil && isOversized(*config) && (!isWritten || wasOversized(d, unit, cluster)) {
 		return nil // the cluster's status reports it
 	}
-	return check.ValidateForCluster(config, unit, cluster.Path)
+	return err
 }
 
 func isOversized(config resource.Config) bool { return check.ValidateSize(&config) != nil }

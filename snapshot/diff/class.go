@@ -119,7 +119,7 @@ func (c *Class) Output() *Output {
 	if all.keptBytes < maxKeptBytes {
 		c.output = out
 		for i := range out.Configs {
-			all.keptBytes += proto.Size(out.Configs[i].Spec)
+			all.keptBytes += proto.MarshalOptions{UseCachedSize: true}.Size(out.Configs[i].Spec) // generation has checked the size
 		}
 	}
 	return out

@@ -55,16 +55,18 @@ func isHostName(address string) bool {
 // findEndpoints finds the clusters to which calls from this cluster can go.
 func findEndpoints(p *service, out *report) {
 	leftOut := p.set.ClustersWithoutService(p.inbound)
-	for _, path := range p.servers {
-		if path == p.cluster.Path {
-			p.Endpoints = append([]Endpoint{p.localEndpoint()}, p.Endpoints...)
+	group := p.inbound.Path.Group()
+	p.Endpoints = slices.Grow(p.Endpoints, len(p.servers))
+	for _, server := range p.set.RecordsOf(p.servers) {
+		if path := server.Path; path == p.cluster.Path {
+			p.Endpoints = slices.Insert(p.Endpoints, 0, p.localEndpoint())
 		} else if _, isLeftOut := slices.BinarySearch(leftOut, path); isLeftOut {
 			out.clusterProblem(p.inbound.Path, "instances on cluster %s receive no calls, because another service has the same name there: resolve that conflict", path.ClusterName())
 		} else if !p.spec.HasSidecar() {
 			out.clusterProblem(p.inbound.Path, "instances on cluster %s can't be reached from here: calls between clusters use mutual TLS, and with management.sidecarProxy no nothing terminates it there", path.ClusterName())
-		} else if !p.set.DataPlane(p.inbound.Path.Group(), p.spec.App, p.set.Get(path)).HasSidecars() {
+		} else if !p.set.DataPlane(group, p.spec.App, server).HasSidecars() {
 			out.clusterProblem(p.inbound.Path, "clients with sidecars can't reach its ambient instances on cluster %s, where nothing would terminate their mutual TLS: set dataPlane to sidecar for app %s", path.ClusterName(), p.spec.App)
-		} else if s, ok := remoteEndpoint(p, path, out); ok {
+		} else if s, ok := remoteEndpoint(p, server, out); ok {
 			p.Endpoints = append(p.Endpoints, s)
 		}
 	}
@@ -108,12 +110,12 @@ func setDistances(p *service) {
 
 // remoteEndpoint returns another cluster, which is reached through its east-west
 // gateway. It is false when there is no address to reach it at.
-func remoteEndpoint(p *service, path intent.Path, out *report) (Endpoint, bool) {
-	g := remoteGateway(p, path, intent.EastWest, out)
+func remoteEndpoint(p *service, cluster *intent.Object, out *report) (Endpoint, bool) {
+	g := remoteGateway(p, cluster, intent.EastWest, out)
 	if g == nil {
 		return Endpoint{}, false
 	}
-	record := p.set.Get(path).Spec.(*intent.ClusterSpec)
+	path, record := cluster.Path, cluster.Spec.(*intent.ClusterSpec)
 	s := Endpoint{Cluster: path, Gateway: g, Port: TLSPort(g), Network: record.Network, Weight: 1}
 	if s.Addresses = dialableAddresses(p, path, g, out); len(s.Addresses) == 0 {
 		return Endpoint{}, false
@@ -129,14 +131,13 @@ func remoteEndpoint(p *service, path intent.Path, out *report) (Endpoint, bool) 
 }
 
 // remoteGateway returns a gateway of another cluster that has addresses, or nil.
-func remoteGateway(p *service, path intent.Path, r intent.GatewayRole, out *report) *intent.Gateway {
-	cluster, noun := p.set.Get(path), roleNouns[r]
+func remoteGateway(p *service, cluster *intent.Object, r intent.GatewayRole, out *report) *intent.Gateway {
 	for _, g := range cluster.Spec.(*intent.ClusterSpec).GatewaysOf(r) {
 		if len(g.Addresses) > 0 {
 			return g
 		}
 	}
-	out.clusterProblem(p.inbound.Path, "cluster %s has no %s gateway address, so its instances can't be reached from here: add one to its gateways", path.ClusterName(), noun)
+	out.clusterProblem(p.inbound.Path, "cluster %s has no %s gateway address, so its instances can't be reached from here: add one to its gateways", cluster.Path.ClusterName(), roleNouns[r])
 	return nil
 }
 
@@ -193,7 +194,7 @@ func findIngressGateways(p *service, out *report) {
 		return
 	}
 	for _, path := range p.servers {
-		g := remoteGateway(p, path, intent.Ingress, out)
+		g := remoteGateway(p, p.set.Get(path), intent.Ingress, out)
 		if g == nil {
 			continue
 		}

@@ -33,7 +33,7 @@ func (id Identity) String() string {
 
 // identities returns the identities of a service account in each trust domain and namespace.
 func identities(domains, namespaces []string, account string) []Identity {
-	var out []Identity
+	out := slices.Grow([]Identity(nil), len(domains)*len(namespaces))
 	for _, domain := range domains {
 		for _, namespace := range namespaces {
 			out = append(out, Identity{domain, namespace, account})

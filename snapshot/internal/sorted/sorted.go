@@ -8,5 +8,7 @@ func Unique[S ~string](s []S) []S {
 	if len(s) == 0 {
 		return nil
 	}
-	return slices.Compact(slices.Sorted(slices.Values(s)))
+	s = slices.Clone(s)
+	slices.Sort(s)
+	return slices.Compact(s)
 }
