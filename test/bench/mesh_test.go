@@ -18,22 +18,25 @@ func TestB11(t *testing.T) {
 	} {
 		run(t, part, fmt.Sprintf("%s, %d services, %d clusters", ours, shape.services, shape.clusters), func(r row) {
 			h := r.startNode()
-			apply := func(documents string) { h.node.Run(h, documents, "apply", "-f", "-", "--confirm", "--timeout", "5m") }
+			apply := func(documents string, flags ...string) {
+				h.node.Run(h, documents, append([]string{"apply", "-f", "-", "--timeout", "5m"}, flags...)...)
+			}
 			h.settle(h.pid)
-			h.measure("first apply: CPU, ms", 1000, func() { apply(shape.documents()) })
+			h.measure("first apply: CPU, ms", 1000, func() { apply(shape.documents(), "--confirm") })
 
 			changes := 0
 			steps := []struct {
 				name     string
 				goal     float64
+				flags    []string
 				document func() string
 			}{
-				{"an unrelated app", 50, func() string { return shape.group(changes) }},
-				{"one path of one client", 100, func() string { return shape.service(0, changes) }},
-				{"a new cluster", 500, func() string { return shape.cluster(shape.clusters + changes) }},
+				{"an unrelated app", 50, nil, func() string { return shape.group(changes) }},
+				{"one path of one client", 100, nil, func() string { return shape.service(0, changes) }},
+				{"a new cluster", 500, []string{"--confirm"}, func() string { return shape.cluster(shape.clusters + changes) }},
 			}
 			for _, step := range steps { // new clusters come last, because they change the shape
-				work := func() { changes++; apply(step.document()) }
+				work := func() { changes++; apply(step.document(), step.flags...) }
 				h.measure(step.name+": CPU, ms", step.goal, work)
 				named := *h // each step has its own profile
 				named.name += ", " + step.name
