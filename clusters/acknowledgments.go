@@ -1,19 +1,12 @@
 package clusters
 
 import (
+	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 )
-
-// acknowledgmentKey identifies the subject of an acknowledgment. A later acknowledgment with
-// the same key replaces the earlier one.
-type acknowledgmentKey struct {
-	cluster  intent.Path
-	typeName string
-}
 
 // updateAcknowledged works out which version of a type all connections of a cluster
 // have: the oldest one that any of them acknowledged last. Nothing changes while a
@@ -44,12 +37,20 @@ func (t *Tracker) updateAcknowledged(cluster intent.Path, typeName string) {
 	// After a restart, the first acknowledgment is often in the store already. A
 	// later change must be stored even if the store has the same version now: an
 	// older change may still be on its way there.
-	if (known == "" || known == oldest.Version) && t.store.Set().Acknowledged(cluster)[typeName].Version == oldest.Version {
+	if (known == "" || known == oldest.Version) && t.store.Set().ClusterStatus(cluster).Types[typeName].Version == oldest.Version {
 		return
 	}
-	t.pending[acknowledgmentKey{cluster, typeName}] = intent.Acknowledgment{
-		Cluster: cluster, Type: typeName, Version: oldest.Version, Revision: oldest.Revision, At: oldest.At,
+	pending := t.pending[cluster]
+	if pending.Types == nil {
+		pending.Cluster, pending.Types = cluster, map[string]intent.Acknowledgment{}
+		t.pending[cluster] = pending
 	}
+	pending.Types[typeName] = intent.Acknowledgment(oldest)
+}
+
+// addPending replaces the pending reports that update sets. The caller holds mu.
+func (t *Tracker) addPending(update intent.ClusterStatus) {
+	t.pending[update.Cluster] = t.pending[update.Cluster].With(update)
 }
 
 // updateConfirmed works out the last snapshot that all connections of a cluster had exactly. The
@@ -65,16 +66,16 @@ func (t *Tracker) updateConfirmed(cluster intent.Path) {
 			oldest = &c.confirmed
 		}
 	}
-	key := acknowledgmentKey{cluster, intent.SnapshotType}
-	if oldest != nil && oldest.Revision > max(t.pending[key].Revision, t.store.Set().Acknowledgment(cluster, intent.SnapshotType).Revision) {
-		t.pending[key] = intent.Acknowledgment{Cluster: cluster, Type: intent.SnapshotType, Version: oldest.Version, Revision: oldest.Revision, At: oldest.At}
+	pending := cmp.Or(t.pending[cluster].Snapshot, &intent.Acknowledgment{})
+	if oldest != nil && oldest.Revision > max(pending.Revision, t.store.Set().ConfirmedSnapshot(cluster).Revision) {
+		t.addPending(intent.ClusterStatus{Cluster: cluster, Snapshot: new(intent.Acknowledgment(*oldest))})
 	}
 }
 
 // TakeAcknowledgments returns the acknowledged versions and the reports of agents that the
-// store does not have yet: the latest one for each cluster and type, in a fixed order. Each
+// store does not have yet: one update for each cluster, in a fixed order. Each
 // is returned once. A caller that fails to store them must call ReturnAcknowledgments.
-func (t *Tracker) TakeAcknowledgments() []intent.Acknowledgment {
+func (t *Tracker) TakeAcknowledgments() []intent.ClusterStatus {
 	set := t.store.Set()
 	t.mu.Lock()
 	if set.Len(intent.KindCluster) < len(t.clusters) {
@@ -83,39 +84,41 @@ func (t *Tracker) TakeAcknowledgments() []intent.Acknowledgment {
 		}
 	}
 	pending := t.pending
-	t.pending = map[acknowledgmentKey]intent.Acknowledgment{}
+	t.pending = map[intent.Path]intent.ClusterStatus{}
 	t.mu.Unlock() // every push needs it, and the rest takes long for a large fleet
-	var out, notDue []intent.Acknowledgment
-	for _, a := range pending {
-		switch {
-		case set.Get(a.Cluster) == nil:
-		case a.Agent != nil && !isReportDue(set, a, t.now()), a.Type == intent.FactsType && a.Version == set.Facts(a.Cluster).Version:
-			notDue = append(notDue, a)
-		case a.IsFromAgent && !IsInstallerReportDue(set, a, t.now()):
-			notDue = append(notDue, a)
-		default:
-			out = append(out, a)
+	var out, notDue []intent.ClusterStatus
+	for cluster, due := range pending {
+		if set.Get(cluster) == nil {
+			continue
+		}
+		later := intent.ClusterStatus{Cluster: cluster}
+		if due.Agent != nil && !isReportDue(set, cluster, *due.Agent, t.now()) {
+			later.Agent, due.Agent = due.Agent, nil
+		}
+		if due.Installer != nil && !IsInstallerReportDue(set, cluster, *due.Installer, t.now()) {
+			later.Installer, due.Installer = due.Installer, nil
+		}
+		if due.Facts != nil && due.Facts.Digest == set.Facts(cluster).Digest {
+			later.Facts, due.Facts = due.Facts, nil
+		}
+		if !due.IsEmpty() {
+			out = append(out, due)
+		}
+		if !later.IsEmpty() {
+			notDue = append(notDue, later)
 		}
 	}
 	t.ReturnAcknowledgments(notDue)
-	slices.SortFunc(out, func(a, b intent.Acknowledgment) int {
-		if a.Cluster != b.Cluster {
-			return strings.Compare(string(a.Cluster), string(b.Cluster))
-		}
-		return strings.Compare(a.Type, b.Type)
-	})
+	slices.SortFunc(out, func(a, b intent.ClusterStatus) int { return cmp.Compare(a.Cluster, b.Cluster) })
 	return out
 }
 
 // ReturnAcknowledgments takes back acknowledgments that could not be stored. It drops
 // those for which there is a later one.
-func (t *Tracker) ReturnAcknowledgments(acknowledgments []intent.Acknowledgment) {
+func (t *Tracker) ReturnAcknowledgments(acknowledgments []intent.ClusterStatus) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for _, a := range acknowledgments {
-		key := acknowledgmentKey{a.Cluster, a.Type}
-		if _, newer := t.pending[key]; !newer {
-			t.pending[key] = a
-		}
+		t.pending[a.Cluster] = a.With(t.pending[a.Cluster])
 	}
 }

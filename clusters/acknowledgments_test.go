@@ -59,19 +59,19 @@ func TestAcknowledgmentsSurviveRestart(t *testing.T) {
 	c.Acknowledged(virtualServices, "v2") // 5
 	c.Sent(serviceEntries, "s2", 5)
 	c.Acknowledged(serviceEntries, "s2") // 7
-	want := []intent.Acknowledgment{
-		{Cluster: clusterA, Type: serviceEntries, Version: "s2", Revision: 5, At: at(7)},
-		{Cluster: clusterA, Type: virtualServices, Version: "v2", Revision: 5, At: at(5)},
-	}
+	want := []intent.ClusterStatus{{Cluster: clusterA, Types: map[string]intent.Acknowledgment{
+		serviceEntries:  {Version: "s2", Revision: 5, At: at(7)},
+		virtualServices: {Version: "v2", Revision: 5, At: at(5)},
+	}}}
 	taken := tr.TakeAcknowledgments()
 	diff(t, "acknowledgments", want, taken)
-	diff(t, "acknowledgments taken twice", []intent.Acknowledgment(nil), tr.TakeAcknowledgments())
+	diff(t, "acknowledgments taken twice", []intent.ClusterStatus(nil), tr.TakeAcknowledgments())
 
 	// They could not be stored, and there is a later one meanwhile.
 	c.Sent(virtualServices, "v3", 6)
 	c.Acknowledged(virtualServices, "v3") // 9
 	tr.ReturnAcknowledgments(taken)
-	want[1] = intent.Acknowledgment{Cluster: clusterA, Type: virtualServices, Version: "v3", Revision: 6, At: at(9)}
+	want[0].Types[virtualServices] = intent.Acknowledgment{Version: "v3", Revision: 6, At: at(9)}
 	taken = tr.TakeAcknowledgments()
 	diff(t, "acknowledgments after a failure", want, taken)
 	storeAcknowledgments(t, m, taken)
@@ -89,10 +89,10 @@ func TestAcknowledgmentsSurviveRestart(t *testing.T) {
 	c = tr.Connect(clusterA, response.Peer{})
 	c.Sent(virtualServices, "v3", 6)
 	c.Acknowledged(virtualServices, "v3")
-	diff(t, "acknowledgments after a restart", []intent.Acknowledgment(nil), tr.TakeAcknowledgments())
+	diff(t, "acknowledgments after a restart", []intent.ClusterStatus(nil), tr.TakeAcknowledgments())
 	c.Sent(virtualServices, "v4", 7)
 	c.Acknowledged(virtualServices, "v4")
-	if got := tr.TakeAcknowledgments(); len(got) != 1 || got[0].Version != "v4" {
+	if got := tr.TakeAcknowledgments(); len(got) != 1 || len(got[0].Types) != 1 || got[0].Types[virtualServices].Version != "v4" {
 		t.Errorf("acknowledgments after a change = %v, want v4", got)
 	}
 }

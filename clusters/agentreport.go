@@ -22,15 +22,15 @@ const (
 const MaxReportAge = 2 * repeatInterval
 
 // isReportDue reports whether it is time to store the report of an agent.
-func isReportDue(set *state.Set, next intent.Acknowledgment, now time.Time) bool {
-	last := set.AgentReport(next.Cluster)
+func isReportDue(set *state.Set, cluster intent.Path, next intent.AgentStatus, now time.Time) bool {
+	last := set.AgentStatus(cluster)
 	age := now.Sub(last.At)
 	switch {
-	case last.Agent == nil || next.Revision != last.Revision || next.Version != last.Version || !reflect.DeepEqual(withoutDetails(next.Agent), withoutDetails(last.Agent)):
+	case last.Report == nil || next.Revision != last.Revision || next.Version != last.Version || !reflect.DeepEqual(withoutDetails(next.Report), withoutDetails(last.Report)):
 		return true
-	case next.Agent.HasProxiesInSync() && !last.Agent.HasProxiesInSync() && len(set.ActiveRollouts()) > 0:
+	case next.Report.HasProxiesInSync() && !last.Report.HasProxiesInSync() && len(set.ActiveRollouts()) > 0:
 		return true // a rollout may wait for it
-	case next.Agent.Digest != last.Agent.Digest || !slices.Equal(next.Agent.Istiods, last.Agent.Istiods) || next.Agent.ReadError != last.Agent.ReadError:
+	case next.Report.Digest != last.Report.Digest || !slices.Equal(next.Report.Istiods, last.Report.Istiods) || next.Report.ReadError != last.Report.ReadError:
 		return age >= detailInterval
 	}
 	return age >= repeatInterval
@@ -54,22 +54,24 @@ func withoutDetails(r *intent.AgentReport) intent.AgentReport {
 func (t *Tracker) RecordReport(cluster intent.Path, hash string, revision intent.Revision, report *intent.AgentReport) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	next := intent.Acknowledgment{Cluster: cluster, Type: intent.AgentType, Version: hash, Revision: revision, At: t.now(), Agent: report}
+	next := &intent.AgentStatus{Acknowledgment: intent.Acknowledgment{Version: hash, Revision: revision, At: t.now()}, Report: report}
 	next.Sanitize()
-	t.pending[acknowledgmentKey{cluster, next.Type}] = next
+	pending := t.pending[cluster]
+	pending.Cluster, pending.Agent = cluster, next
 	if report.OnlyRelays {
-		delete(t.pending, acknowledgmentKey{cluster, intent.BundleType})
+		pending.Installer = nil
 	}
+	t.pending[cluster] = pending
 }
 
 // FindReport returns the last report of a cluster's agent if that has a digest.
-func (t *Tracker) FindReport(cluster intent.Path, digest string) (intent.Acknowledgment, bool) {
-	for _, a := range []intent.Acknowledgment{t.pendingAcknowledgment(cluster, intent.AgentType), t.store.Set().AgentReport(cluster)} {
-		if a.Agent != nil && a.Agent.Digest == digest {
-			return a, true
+func (t *Tracker) FindReport(cluster intent.Path, digest string) (intent.AgentStatus, bool) {
+	for _, a := range []*intent.AgentStatus{t.pendingStatus(cluster).Agent, t.store.Set().ClusterStatus(cluster).Agent} {
+		if a != nil && a.Report != nil && a.Report.Digest == digest {
+			return *a, true
 		}
 	}
-	return intent.Acknowledgment{}, false
+	return intent.AgentStatus{}, false
 }
 
 // RecordFacts records the facts of a cluster, which are nil if its agent has none. They are stored
@@ -77,21 +79,22 @@ func (t *Tracker) FindReport(cluster intent.Path, digest string) (intent.Acknowl
 func (t *Tracker) RecordFacts(cluster intent.Path, digest string, facts *intent.ClusterFacts) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.pending[acknowledgmentKey{cluster, intent.FactsType}] = intent.Acknowledgment{Cluster: cluster, Type: intent.FactsType, Version: digest, At: t.now(), Facts: facts}
+	t.addPending(intent.ClusterStatus{Cluster: cluster, Facts: &intent.FactsStatus{Digest: digest, At: t.now(), Facts: facts}})
 }
 
 // FindFacts returns the last facts of a cluster if they have a digest, and otherwise nil.
 func (t *Tracker) FindFacts(cluster intent.Path, digest string) *intent.ClusterFacts {
-	for _, a := range []intent.Acknowledgment{t.store.Set().Facts(cluster), t.pendingAcknowledgment(cluster, intent.FactsType)} {
-		if a.Version == digest {
+	for _, a := range []*intent.FactsStatus{new(t.store.Set().Facts(cluster)), t.pendingStatus(cluster).Facts} {
+		if a != nil && a.Digest == digest {
 			return a.Facts
 		}
 	}
 	return nil
 }
 
-func (t *Tracker) pendingAcknowledgment(cluster intent.Path, typeName string) intent.Acknowledgment {
+// pendingStatus returns the reports that are not stored yet. Reading its Types requires mu.
+func (t *Tracker) pendingStatus(cluster intent.Path) intent.ClusterStatus {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.pending[acknowledgmentKey{cluster, typeName}]
+	return t.pending[cluster]
 }

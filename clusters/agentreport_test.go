@@ -27,7 +27,7 @@ func TestAgentReports(t *testing.T) {
 			storeAcknowledgments(t, m, taken)
 			stored++
 		}
-		return m.Set().Acknowledged(clusterA)[intent.AgentType].Agent
+		return m.Set().AgentStatus(clusterA).Report
 	}
 	for i, step := range []struct {
 		proxies, used int

@@ -10,8 +10,8 @@ import (
 
 // IsInstallerReportDue reports whether it is time to store a report about a bundle. Another repair of
 // the same objects is a detail: a controller may change them all the time.
-func IsInstallerReportDue(set *state.Set, next intent.Acknowledgment, now time.Time) bool {
-	last := set.InstallerReport(next.Cluster)
+func IsInstallerReportDue(set *state.Set, cluster intent.Path, next intent.InstallerStatus, now time.Time) bool {
+	last := set.InstallerStatus(cluster)
 	isNew := func(r intent.Repair) bool {
 		return !slices.ContainsFunc(last.Repairs, func(old intent.Repair) bool { return old.FailedObject == r.FailedObject })
 	}
@@ -31,20 +31,20 @@ func IsInstallerReportDue(set *state.Set, next intent.Acknowledgment, now time.T
 
 // RecordInstallation records an agent's report about the objects for its cluster's API server. It
 // replaces the last one, and that of an installer.
-func (t *Tracker) RecordInstallation(report intent.Acknowledgment) {
+func (t *Tracker) RecordInstallation(cluster intent.Path, report intent.InstallerStatus) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	report.Type, report.IsFromAgent, report.At = intent.BundleType, true, t.now()
+	report.IsFromAgent, report.At = true, t.now()
 	report.Sanitize()
-	t.pending[acknowledgmentKey{report.Cluster, report.Type}] = report
+	t.addPending(intent.ClusterStatus{Cluster: cluster, Installer: &report})
 }
 
 // FindInstallation returns the last such report of a cluster if that has a digest.
-func (t *Tracker) FindInstallation(cluster intent.Path, digest string) (intent.Acknowledgment, bool) {
-	for _, a := range []intent.Acknowledgment{t.pendingAcknowledgment(cluster, intent.BundleType), t.store.Set().InstallerReport(cluster)} {
-		if a.Digest == digest {
-			return a, true
+func (t *Tracker) FindInstallation(cluster intent.Path, digest string) (intent.InstallerStatus, bool) {
+	for _, a := range []*intent.InstallerStatus{t.pendingStatus(cluster).Installer, t.store.Set().ClusterStatus(cluster).Installer} {
+		if a != nil && a.Digest == digest {
+			return *a, true
 		}
 	}
-	return intent.Acknowledgment{}, false
+	return intent.InstallerStatus{}, false
 }

@@ -42,7 +42,7 @@ func (t *Tracker) reportAll() MemberReport {
 	t.mu.Unlock() // every push needs it, and the rest takes long for a large fleet
 	set := t.store.Set()
 	for _, c := range istiods {
-		stored := storedTypes(set, c.cluster)
+		stored := set.ClusterStatus(c.cluster).Types
 		t.mu.Lock()
 		if c.isBehind(stored) {
 			status := report[c.cluster]

@@ -5,18 +5,17 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/internal/state"
 )
 
 // Status returns the xDS status of a cluster: from this node's connections, and
 // from the acknowledgments of all nodes that are in the store.
 func (t *Tracker) Status(cluster intent.Path) response.XDSStatus {
-	stored := storedTypes(t.store.Set(), cluster)
+	stored := t.store.Set().ClusterStatus(cluster).Types
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	out := response.XDSStatus{Connectivity: response.NeverSeen, Connections: []response.ConnectionStatus{}, Types: []response.TypeStatus{}}
-	for _, c := range stored {
-		out.Types = append(out.Types, response.TypeStatus{Type: c.Type, Acknowledged: &response.VersionAt{Version: c.Version, Revision: c.Revision, At: c.At}})
+	for name, c := range stored {
+		out.Types = append(out.Types, response.TypeStatus{Type: name, Acknowledged: &response.VersionAt{Version: c.Version, Revision: c.Revision, At: c.At}})
 		out.Connectivity = response.Disconnected
 		if c.At.After(out.Since) { // the cluster's last sign of life
 			out.Since = c.At
@@ -29,16 +28,6 @@ func (t *Tracker) Status(cluster intent.Path) response.XDSStatus {
 	}
 	slices.SortFunc(out.Types, compareTypes)
 	return out
-}
-
-// storedTypes returns the acknowledgments of resource types that the store has for a cluster.
-func storedTypes(set *state.Set, cluster intent.Path) map[string]intent.Acknowledgment {
-	stored := set.Acknowledged(cluster)
-	delete(stored, intent.BundleType)   // comes from an installer, which has no connection
-	delete(stored, intent.AgentType)    // comes from an agent, whose connection counts for itself
-	delete(stored, intent.SnapshotType) // sums up the others
-	delete(stored, intent.FactsType)
-	return stored
 }
 
 // connectivity tells whether the cluster is connected to this node.

@@ -1,7 +1,6 @@
 package clusters
 
 import (
-	"maps"
 	"sync"
 	"time"
 
@@ -23,7 +22,7 @@ type Tracker struct {
 
 	mu       sync.Mutex // guards the rest, and all histories and connections
 	clusters map[intent.Path]*connectionHistory
-	pending  map[acknowledgmentKey]intent.Acknowledgment // not in the store yet
+	pending  map[intent.Path]intent.ClusterStatus // not in the store yet
 }
 
 // TrackerConfig configures a Tracker.
@@ -48,7 +47,7 @@ func NewTracker(c TrackerConfig) *Tracker {
 	}
 	return &Tracker{
 		store: c.Store, member: c.Member, now: c.Now,
-		clusters: map[intent.Path]*connectionHistory{}, pending: map[acknowledgmentKey]intent.Acknowledgment{},
+		clusters: map[intent.Path]*connectionHistory{}, pending: map[intent.Path]intent.ClusterStatus{},
 	}
 }
 
@@ -60,5 +59,5 @@ func (t *Tracker) dropDeleted(set *state.Set, cluster intent.Path) {
 		return
 	}
 	delete(t.clusters, cluster)
-	maps.DeleteFunc(t.pending, func(key acknowledgmentKey, _ intent.Acknowledgment) bool { return key.cluster == cluster })
+	delete(t.pending, cluster)
 }

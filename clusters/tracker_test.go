@@ -32,7 +32,7 @@ func newTracker(m *fleettest.MemoryStore) *Tracker {
 	return NewTracker(TrackerConfig{Store: m, Member: "hub-0", Now: newClock()})
 }
 
-func storeAcknowledgments(t *testing.T, m *fleettest.MemoryStore, taken []intent.Acknowledgment) {
+func storeAcknowledgments(t *testing.T, m *fleettest.MemoryStore, taken []intent.ClusterStatus) {
 	t.Helper()
 	if err := m.Run(rules.Command{Kind: rules.Acknowledge, At: fleettest.Epoch, Acknowledgments: taken}); err != nil {
 		t.Fatal(err)
@@ -68,7 +68,7 @@ func TestDeletedClustersAreForgotten(t *testing.T) {
 			c.Close()
 		}
 	}
-	diff(t, "acknowledgments of deleted clusters", []intent.Acknowledgment(nil), tr.TakeAcknowledgments())
+	diff(t, "acknowledgments of deleted clusters", []intent.ClusterStatus(nil), tr.TakeAcknowledgments())
 	tr.mu.Lock()
 	defer tr.mu.Unlock()
 	if len(tr.clusters) != 1 || len(tr.pending) != 0 {

@@ -73,7 +73,7 @@ func (r *request) clustersToAccept() (clusters []intent.Path, err error) {
 		return slices.Compact(slices.Sorted(slices.Values(clusters))), nil
 	}
 	for o := range r.Set.List(intent.KindCluster, "") {
-		report := r.Set.AgentReport(o.Path).Agent
+		report := r.Set.AgentStatus(o.Path).Report
 		isHeld := report != nil && report.Hold != nil && report.Hold.Timeline == r.Set.Timeline().ID
 		if r.Set.HasAgent(o.Path) && (isHeld || !onlyHeld) && selector.Matches(labels.Set(o.Metadata.Labels)) {
 			clusters = append(clusters, o.Path)

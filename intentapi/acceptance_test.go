@@ -18,7 +18,7 @@ func TestAccept(t *testing.T) {
 	s := start(t)
 	s.cluster("plain")
 	line := s.store.Set().Timeline().ID
-	var reports []intent.Acknowledgment
+	var reports []intent.ClusterStatus
 	for i, held := range []string{line, line, line, line, "earlier", "", ""} {
 		name := fmt.Sprint("shop-", i)
 		s.must(201, "POST", clustersPath, fmt.Sprintf(`{"metadata":{"name":%q,"labels":{"half":"%d"}}}`, name, i%2))
@@ -26,7 +26,7 @@ func TestAccept(t *testing.T) {
 		if held != "" {
 			report.Hold = &intent.Hold{Timeline: held, Deleted: 1, Objects: []intent.HeldObject{{Effect: intent.Deleted, Kind: "Gateway", Namespace: "shop", Name: "web"}}}
 		}
-		reports = append(reports, intent.Acknowledgment{Cluster: intent.ClusterPath("acme", name), Type: intent.AgentType, At: time.Now(), Agent: report})
+		reports = append(reports, intent.ClusterStatus{Cluster: intent.ClusterPath("acme", name), Agent: &intent.AgentStatus{Acknowledgment: intent.Acknowledgment{At: time.Now()}, Report: report}})
 	}
 	if _, err := rules.Commit(t.Context(), s.store, rules.Command{Kind: rules.Acknowledge, Acknowledgments: reports}); err != nil {
 		t.Fatal(err)

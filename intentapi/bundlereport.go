@@ -25,7 +25,7 @@ func postReport(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	next, err := r.readReport(p)
+	next, err := r.readReport()
 	if err != nil {
 		return nil, err
 	}
@@ -45,18 +45,18 @@ func postReport(r *request) (*rest.Response, error) {
 				field.Violation{Field: "/revision", Message: "is later than the store's: give the Meshwright-Revision of the bundle"})
 		}
 	}
-	next = r.Delivery.Verify(set, next)[0]
+	updates := r.Delivery.Verify(set, intent.ClusterStatus{Cluster: p, Installer: &next})
 	done := &rest.Response{Status: http.StatusNoContent}
-	if !clusters.IsInstallerReportDue(set, next, next.At) {
+	if !clusters.IsInstallerReportDue(set, p, *updates[0].Installer, next.At) {
 		return done, nil
 	}
-	_, err = r.Submit(r.writes, pipeline.Fixed(rules.Command{Kind: rules.Acknowledge, Acknowledgments: []intent.Acknowledgment{next}}), pipeline.Options{})
+	_, err = r.Submit(r.writes, pipeline.Fixed(rules.Command{Kind: rules.Acknowledge, Acknowledgments: updates}), pipeline.Options{})
 	return done, err
 }
 
 // readReport returns the report in the request's body as the store keeps it.
-func (r *request) readReport(cluster intent.Path) (intent.Acknowledgment, error) {
-	next := intent.Acknowledgment{Cluster: cluster, Type: intent.BundleType, At: r.CommandTime()}
+func (r *request) readReport() (intent.InstallerStatus, error) {
+	next := intent.InstallerStatus{Acknowledgment: intent.Acknowledgment{At: r.CommandTime()}}
 	body, err := r.ReadForm("BundleReport")
 	if err != nil {
 		return next, err

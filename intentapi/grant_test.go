@@ -319,8 +319,8 @@ func TestTenantLeavesRetainedHost(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	root, tenant := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("editor"))
 	root.must(200, "PUT", inboundPath, strings.Replace(inboundBody, `"port"`, `"globalName":"api.pay.example","port"`, 1))
-	confirmed := intent.Acknowledgment{Cluster: clustersPath + "/edge-2", Type: intent.BundleType, Version: "v1", Revision: root.store.Set().Revision(), At: time.Now()}
-	if _, err := rules.Commit(t.Context(), root.store, rules.Command{Kind: rules.Acknowledge, At: time.Now(), Acknowledgments: []intent.Acknowledgment{confirmed}}); err != nil {
+	confirmed := intent.ClusterStatus{Cluster: clustersPath + "/edge-2", Installer: &intent.InstallerStatus{Acknowledgment: intent.Acknowledgment{Version: "v1", Revision: root.store.Set().Revision(), At: time.Now()}}}
+	if _, err := rules.Commit(t.Context(), root.store, rules.Command{Kind: rules.Acknowledge, At: time.Now(), Acknowledgments: []intent.ClusterStatus{confirmed}}); err != nil {
 		t.Fatal(err)
 	}
 	tenant.must(200, "PUT", inboundPath, inboundBody)

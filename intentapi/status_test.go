@@ -224,8 +224,8 @@ func TestAgentReports(t *testing.T) {
 	report := func(revision intent.Revision, r intent.AgentReport) {
 		t.Helper()
 		at = at.Add(time.Second)
-		if _, err := rules.Commit(t.Context(), s.store, rules.Command{Kind: rules.Acknowledge, At: at, Acknowledgments: []intent.Acknowledgment{
-			{Cluster: path, Type: intent.AgentType, Revision: revision, At: at, Agent: &r},
+		if _, err := rules.Commit(t.Context(), s.store, rules.Command{Kind: rules.Acknowledge, At: at, Acknowledgments: []intent.ClusterStatus{
+			{Cluster: path, Agent: &intent.AgentStatus{Acknowledgment: intent.Acknowledgment{Revision: revision, At: at}, Report: &r}},
 		}}); err != nil {
 			t.Fatal(err)
 		}
@@ -282,8 +282,8 @@ func TestUnusedObjectsOfOthers(t *testing.T) {
 		unused.FailedObject = intent.FailedObject{Kind: o.Type.Kind, Namespace: o.Namespace, Name: o.Name}
 	}
 	at := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
-	if _, err := rules.Commit(t.Context(), s.store, rules.Command{Kind: rules.Acknowledge, At: at, Acknowledgments: []intent.Acknowledgment{
-		{Cluster: path, Type: intent.AgentType, At: at, Agent: &intent.AgentReport{Unused: []intent.UnusedObject{unused}}},
+	if _, err := rules.Commit(t.Context(), s.store, rules.Command{Kind: rules.Acknowledge, At: at, Acknowledgments: []intent.ClusterStatus{
+		{Cluster: path, Agent: &intent.AgentStatus{Acknowledgment: intent.Acknowledgment{At: at}, Report: &intent.AgentReport{Unused: []intent.UnusedObject{unused}}}},
 	}}); err != nil {
 		t.Fatal(err)
 	}
@@ -341,8 +341,8 @@ func TestAmbientStatus(t *testing.T) {
 	warns := func(text string) bool { return strings.Contains(s.must(200, "GET", edge1+"/status", "").body, text) }
 	agentSees := func(plane intent.DataPlane) {
 		at = at.Add(time.Second)
-		report := intent.Acknowledgment{Cluster: path, Type: intent.AgentType, At: at, Agent: &intent.AgentReport{DataPlane: plane}}
-		if _, err := rules.Commit(t.Context(), s.store, rules.Command{Kind: rules.Acknowledge, At: at, Acknowledgments: []intent.Acknowledgment{report}}); err != nil {
+		report := intent.ClusterStatus{Cluster: path, Agent: &intent.AgentStatus{Acknowledgment: intent.Acknowledgment{At: at}, Report: &intent.AgentReport{DataPlane: plane}}}
+		if _, err := rules.Commit(t.Context(), s.store, rules.Command{Kind: rules.Acknowledge, At: at, Acknowledgments: []intent.ClusterStatus{report}}); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -138,15 +138,15 @@ func TestApplyWithoutRevision(t *testing.T) {
 	f := newTestFSM(t, func(err error) { t.Error(err) })
 	f.Apply(entry(t, cluster("a")))
 	for i := range 3 {
-		f.Apply(entry(t, rules.Command{Kind: rules.Acknowledge, At: time.Now(), Acknowledgments: []intent.Acknowledgment{
-			{Cluster: clusterPath("a"), Type: "g/K", Version: fmt.Sprint("v", i), Revision: 1, At: time.Now().Add(time.Duration(i) * time.Second)},
+		f.Apply(entry(t, rules.Command{Kind: rules.Acknowledge, At: time.Now(), Acknowledgments: []intent.ClusterStatus{
+			{Cluster: clusterPath("a"), Types: map[string]intent.Acknowledgment{"g/K": {Version: fmt.Sprint("v", i), Revision: 1, At: time.Now().Add(time.Duration(i) * time.Second)}}},
 		}}))
 	}
 	again := cluster("a")
 	again.ID, again.Ops[0].Method = "0190c2f0-0000-7000-8000-000000000001", intent.Put
 	f.Apply(entryOn(t, f.view.Load().set, again)) // changes nothing, but is remembered
 	f.Apply(entry(t, cluster("b")))
-	if got := len(f.view.Load().set.Acknowledged(clusterPath("a"))); got != 1 {
+	if got := len(f.view.Load().set.ClusterStatus(clusterPath("a")).Types); got != 1 {
 		t.Fatalf("%d acknowledgments, want 1", got)
 	}
 	for rev, want := range [][]intent.Revision{{1, 2}, {2}, nil} {

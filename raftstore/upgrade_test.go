@@ -186,7 +186,7 @@ func fleet(t *testing.T) []rules.Command {
 		}
 		add(rules.Command{Kind: rules.Transact, ID: fmt.Sprint("key-", i), Ops: []intent.Op{{Method: intent.Put, Path: o.Path, Object: o}}})
 		if o.Kind() == intent.KindCluster {
-			add(rules.Command{Kind: rules.Acknowledge, Acknowledgments: []intent.Acknowledgment{{Cluster: o.Path, Type: "networking.istio.io/v1/Gateway", Version: "v1", Revision: 3, At: at}}})
+			add(rules.Command{Kind: rules.Acknowledge, Acknowledgments: []intent.ClusterStatus{{Cluster: o.Path, Types: map[string]intent.Acknowledgment{"networking.istio.io/v1/Gateway": {Version: "v1", Revision: 3, At: at}}}}})
 		}
 	}
 	add(rules.Command{Kind: rules.Quarantine, Quarantine: &rules.QuarantineChange{Cluster: intent.ClusterPath("edge", "stolen")}})

@@ -54,7 +54,7 @@ func (s *Server) recordReport(cluster intent.Path, in *agentpb.ReportRequest) (o
 		if !ok {
 			return askAgain, nil
 		}
-		hash, report = known.Version, known.Agent
+		hash, report = known.Version, known.Report
 	}
 	switch {
 	case facts != nil || in.FactsDigest == "":

@@ -13,20 +13,21 @@ func (s *Server) recordInstallation(cluster intent.Path, in *agentpb.ReportReque
 	}
 	installation, isKnown := s.config.Tracker.FindInstallation(cluster, in.InstallationDigest)
 	if in.Installation != nil {
-		installation, isKnown = newInstallation(cluster, in.Installation), true
+		installation, isKnown = newInstallation(in.Installation), true
 		installation.Digest = in.InstallationDigest
 	}
 	if isKnown {
 		installation.Revision = min(installation.Revision, revision) // a higher one is of another timeline
-		s.config.Tracker.RecordInstallation(installation)
+		s.config.Tracker.RecordInstallation(cluster, installation)
 	}
 	return isKnown
 }
 
 // newInstallation returns an agent's report about a bundle as the store keeps it. The Tracker sanitizes it.
-func newInstallation(cluster intent.Path, in *agentpb.Installation) intent.Acknowledgment {
-	out := intent.Acknowledgment{
-		Cluster: cluster, Version: in.Version, Revision: intent.Revision(in.Revision), Failed: max(int(in.Failed), len(in.Failures)), Error: in.Error,
+func newInstallation(in *agentpb.Installation) intent.InstallerStatus {
+	out := intent.InstallerStatus{
+		Acknowledgment: intent.Acknowledgment{Version: in.Version, Revision: intent.Revision(in.Revision)},
+		Failed:         max(int(in.Failed), len(in.Failures)), Error: in.Error,
 	}
 	object := func(o *agentpb.ObjectResult) intent.FailedObject {
 		return intent.FailedObject{Kind: o.Kind, Namespace: o.Namespace, Name: o.Name, Message: o.Message}

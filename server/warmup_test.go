@@ -113,10 +113,10 @@ func TestReconnectInSteps(t *testing.T) {
 			h := startServer(t, m, delays)
 			first := newManualStream(t, h, virtualServices, destinationRules, serviceEntries)
 			routes := first.subs[virtualServices]
-			stored := intent.Acknowledgment{Cluster: clusterPath("a"), Type: routes.typeName(), Version: routes.nonce, Revision: m.Set().Revision()}
+			stored := intent.ClusterStatus{Cluster: clusterPath("a"), Types: map[string]intent.Acknowledgment{routes.typeName(): {Version: routes.nonce, Revision: m.Set().Revision()}}}
 			moveTo("v2")
 			if isRestarted {
-				if err := m.Run(rules.Command{Kind: rules.Acknowledge, Acknowledgments: []intent.Acknowledgment{stored}}); err != nil {
+				if err := m.Run(rules.Command{Kind: rules.Acknowledge, Acknowledgments: []intent.ClusterStatus{stored}}); err != nil {
 					t.Fatal(err)
 				}
 				h = startServer(t, m, delays, func(c *Config) { c.PreviousSnapshot = c.Snapshots.(*snapshot.Cache).AcknowledgedSnapshot })

@@ -21,7 +21,7 @@ type earlierBuilder struct {
 // the store knows. It returns nil if that has the same routes, or if it is unknown or too old.
 func (c *Cache) AcknowledgedSnapshot(current *Snapshot) *Snapshot {
 	set := c.config.Source.Set()
-	acknowledged := set.Acknowledged(current.Cluster)
+	acknowledged := set.ClusterStatus(current.Cluster).Types
 	routes, isKnown := acknowledged[resource.Types[resource.VirtualService].GroupKind()]
 	if !isKnown || routes.Version == current.XDSResources(resource.VirtualService).Version() {
 		return nil

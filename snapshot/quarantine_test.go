@@ -138,7 +138,7 @@ func TestQuarantineLeavesNames(t *testing.T) {
 	inbound := fleettest.InboundSpec(0)
 	inbound.ExternalSupport, inbound.ExternalName = true, "shop.example"
 	m.MustApply(t, append(fleettest.GroupOps(t, 0, place(0, 1, 2)), append(fleettest.ServiceOps(t, 0, 0), fleettest.PutOp(t, fleettest.InboundPath(0, 0), inbound))...)...)
-	if err := m.Run(rules.Command{Kind: rules.Acknowledge, Acknowledgments: []intent.Acknowledgment{{Cluster: fleettest.ClusterPath(3), Type: "t", Version: "v"}}}); err != nil {
+	if err := m.Run(rules.Command{Kind: rules.Acknowledge, Acknowledgments: []intent.ClusterStatus{{Cluster: fleettest.ClusterPath(3), Types: map[string]intent.Acknowledgment{"t": {Version: "v"}}}}}); err != nil {
 		t.Fatal(err)
 	}
 	m.MustApply(t, fleettest.PutOp(t, fleettest.GroupPath(0), place(0, 1)))

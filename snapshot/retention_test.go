@@ -76,7 +76,7 @@ func (o retentionOps) fleet(confirmed ...int) *fleettest.MemoryStore {
 	m := fleettest.Fleet(o.t, 4)
 	m.MustApply(o.t, o.cluster(0), o.cluster(1), o.cluster(2), o.cluster(3), o.inbound(), o.split("v1"))
 	for _, i := range confirmed {
-		o.run(m, rules.Command{Kind: rules.Acknowledge, Acknowledgments: []intent.Acknowledgment{{Cluster: fleettest.ClusterPath(i), Type: intent.BundleType, Revision: 1}}})
+		o.run(m, rules.Command{Kind: rules.Acknowledge, Acknowledgments: []intent.ClusterStatus{{Cluster: fleettest.ClusterPath(i), Installer: &intent.InstallerStatus{Acknowledgment: intent.Acknowledgment{Revision: 1}}}}})
 	}
 	return m
 }
@@ -339,7 +339,7 @@ func TestRetentionsOfChain(t *testing.T) {
 	chain := fleettest.Chain{Shops: 200, HasTrustDomains: true}
 	m, acknowledge := fleettest.Shops(t, chain), rules.Command{Kind: rules.Acknowledge}
 	for i := range chain.Shops {
-		acknowledge.Acknowledgments = append(acknowledge.Acknowledgments, intent.Acknowledgment{Cluster: fleettest.ShopPath(i), Type: intent.BundleType})
+		acknowledge.Acknowledgments = append(acknowledge.Acknowledgments, intent.ClusterStatus{Cluster: fleettest.ShopPath(i), Installer: &intent.InstallerStatus{}})
 	}
 	retentionOps{t}.run(m, acknowledge)
 	center := fleettest.DataCenterPath(0)

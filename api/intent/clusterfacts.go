@@ -9,10 +9,6 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// FactsType is the type of the acknowledgment with the facts of a cluster. Its version is their
-// digest. They are stored apart from the agent's report, which changes with each configuration.
-const FactsType = "facts"
-
 // These are the limits of the facts of one cluster.
 const (
 	MaxFactsBytes    = 256 << 10 // as JSON

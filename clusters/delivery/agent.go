@@ -25,11 +25,11 @@ const reportTimeout = time.Minute
 
 // newAgentReport returns nil if no agent has reported.
 func newAgentReport(set *state.Set, cluster intent.Path) *agentReport {
-	stored := set.AgentReport(cluster)
-	if stored.Agent == nil {
+	stored := set.AgentStatus(cluster)
+	if stored.Report == nil {
 		return nil
 	}
-	out := &agentReport{response.AgentStatus{AgentReport: *stored.Agent, Revision: stored.Revision, At: stored.At}, stored.Version}
+	out := &agentReport{response.AgentStatus{AgentReport: *stored.Report, Revision: stored.Revision, At: stored.At}, stored.Version}
 	out.Digest = ""
 	if out.Istiods == nil {
 		out.Istiods = []intent.Istiod{}

@@ -61,7 +61,7 @@ func (o *Observer) newStoredProgress(set *state.Set, isBuilt bool) *storedProgre
 // isSettled reports whether the store has a cluster's confirmation of its current configuration.
 func (p *storedProgress) isSettled(cluster intent.Path) bool {
 	summary := p.cache.Summary(cluster)
-	xds, bundle := p.set.Acknowledgment(cluster, intent.SnapshotType), p.set.Acknowledgment(cluster, intent.BundleType)
+	xds, bundle := p.set.ConfirmedSnapshot(cluster), p.set.InstallerStatus(cluster)
 	if summary == nil || !p.isBuilt || bundle.Failed > 0 || bundle.Error != "" {
 		return false
 	}
@@ -95,7 +95,7 @@ func (e *evidence) usesXDS() bool {
 
 // xdsRevision returns the revision of the last snapshot that all istiods had exactly, or 0.
 func (e *evidence) xdsRevision() intent.Revision {
-	revision := e.set.Acknowledgment(e.summary.Cluster, intent.SnapshotType).Revision
+	revision := e.set.ConfirmedSnapshot(e.summary.Cluster).Revision
 	for _, c := range e.lagging { // the store has the newest one of any node
 		revision = min(revision, c.ConfirmedRevision)
 	}
@@ -138,7 +138,7 @@ func (e *evidence) confirmedRevision(h *history) intent.Revision {
 	}
 	if snap := h.snapshotAt(later, e.summary.Cluster); snap != nil {
 		then := snap.Summary()
-		if newInstallerReport(e.set, then).State == response.StateInSync && then.XDSHash() == e.set.Acknowledgment(then.Cluster, intent.SnapshotType).Version {
+		if newInstallerReport(e.set, then).State == response.StateInSync && then.XDSHash() == e.set.ConfirmedSnapshot(then.Cluster).Version {
 			return later
 		}
 	}

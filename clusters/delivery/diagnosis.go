@@ -44,7 +44,7 @@ func (o *Observer) diagnose(set *state.Set, status *response.ClusterStatus, read
 	cluster, now := intent.ParseClusterName(status.Cluster), o.Now()
 	out := response.Diagnosis{Cluster: status.Cluster, Level: response.LevelOK, Findings: []response.ClusterFinding{}}
 	if facts := set.Facts(cluster).Facts; facts != nil {
-		out.ReportedAt = set.AgentReport(cluster).At // each report confirms the facts
+		out.ReportedAt = set.AgentStatus(cluster).At // each report confirms the facts
 		if !hasCurrentFacts(set, cluster, &status.XDSStatus, now) {
 			all = append(all, response.ClusterFinding{
 				Level: response.LevelUnknown, Check: "Facts", Intent: cluster, Fix: "Check that the agent runs and reaches its hub.",
@@ -90,7 +90,7 @@ func (o *Observer) NewCallExaminer(ctx context.Context, set *state.Set, canSee f
 
 // hasCurrentFacts reports whether a cluster's agent would have reported a change of the facts.
 func hasCurrentFacts(set *state.Set, cluster intent.Path, xds *response.XDSStatus, now time.Time) bool {
-	return xds.Connectivity == response.Connected && xds.ViaAgent && now.Sub(set.AgentReport(cluster).At) <= clusters.MaxReportAge
+	return xds.Connectivity == response.Connected && xds.ViaAgent && now.Sub(set.AgentStatus(cluster).At) <= clusters.MaxReportAge
 }
 
 // explainFaults names the checks that the cluster's current facts fail, or returns "". It names no

@@ -20,8 +20,8 @@ type installerReport struct {
 // newInstallerReport compares the last report with the current bundle. It returns nil if no
 // installer has reported.
 func newInstallerReport(set *state.Set, summary *snapshot.Summary) *installerReport {
-	stored := set.Acknowledgment(summary.Cluster, intent.BundleType)
-	if stored.Type == "" {
+	stored := set.ClusterStatus(summary.Cluster).Installer
+	if stored == nil {
 		return nil
 	}
 	out := &installerReport{InstallerStatus: response.InstallerStatus{

@@ -58,16 +58,12 @@ func (r *removal) formerClusters(affected []intent.Path) (out []intent.Path) {
 
 // mayHaveIntent reports whether the intent may be in a configuration that the cluster has acknowledged.
 func (r *removal) mayHaveIntent(cluster intent.Path) bool {
-	stored := r.set.Acknowledged(cluster)
-	var received intent.Revision
-	for _, a := range stored {
-		received = max(received, a.Revision)
-	}
-	confirmed := stored[intent.SnapshotType].Revision
-	if len(stored) > 0 && r.isBeyondHistory(cluster, cmp.Or(confirmed, stored[intent.BundleType].Revision)) {
+	stored := r.set.ClusterStatus(cluster)
+	confirmed, installed := r.set.ConfirmedSnapshot(cluster).Revision, r.set.InstallerStatus(cluster).Revision
+	if !stored.IsEmpty() && r.isBeyondHistory(cluster, cmp.Or(confirmed, installed)) {
 		return true
 	}
-	return slices.ContainsFunc([]intent.Revision{confirmed, stored[intent.BundleType].Revision, received}, func(revision intent.Revision) bool {
+	return slices.ContainsFunc([]intent.Revision{confirmed, installed, stored.LatestRevision()}, func(revision intent.Revision) bool {
 		return revision > 0 && len(plan.UnitsOfIntent(r.history.setAt(revision).ForCluster(cluster), cluster, r.path)) > 0
 	})
 }

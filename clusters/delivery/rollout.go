@@ -76,29 +76,29 @@ func watchedClusters(set *state.Set, r *intent.RolloutSpec) (out []intent.Path) 
 
 // RolloutState returns the state of a cluster that has got the change of a rollout. It is pure.
 func RolloutState(set *state.Set, r *intent.RolloutSpec, cluster intent.Path, d RolloutEvidence) response.RolloutCluster {
-	name, reports := cluster.ClusterName(), set.Acknowledged(cluster)
+	name := cluster.ClusterName()
 	step := r.Progress.Steps[slices.IndexFunc(r.Progress.Steps, func(s waves.Step) bool { return s.Has(name) })]
 	c := confirmation{RolloutEvidence: d, require: r.Strategy.Require, since: intent.Revision(step.StartRevision), known: r.KnownFailures[name]}
 	if step.RollbackRevision > 0 {
 		c.since = intent.Revision(step.RollbackRevision)
 	}
 	hasXDS := set.ForCluster(cluster).Get(cluster).Spec.(*intent.ClusterSpec).Delivery != intent.DeliverBundle
-	installer, hasInstaller := reports[intent.BundleType]
-	if hasInstaller {
+	installer := set.ClusterStatus(cluster).Installer
+	if installer != nil {
 		c.checkInstaller(installer)
 	}
 	var acknowledged intent.Revision
 	if hasXDS && d.Connectivity != response.NeverSeen {
 		acknowledged = c.checkTypes()
 	}
-	isHeardOf := hasInstaller || hasXDS && !d.NeedsInstaller && (d.Connectivity == response.Connected || acknowledged >= c.since)
+	isHeardOf := installer != nil || hasXDS && !d.NeedsInstaller && (d.Connectivity == response.Connected || acknowledged >= c.since)
 	if !isHeardOf && step.RollbackRevision == 0 {
 		return response.RolloutCluster{State: response.StateDisconnected, Message: "its istiod or its installer has not reported"}
 	}
 	// A rollback does not wait for the istiod behind an agent. The lack of that istiod may be the
 	// reason for the rollback, and the agent no longer serves the change to any istiod.
 	if step.RollbackRevision == 0 && (hasXDS && hasAgent(set, cluster, &d.XDSStatus) || c.require == waves.ProxiesInSync) {
-		c.checkAgent(reports[intent.AgentType], acknowledged)
+		c.checkAgent(set.AgentStatus(cluster), acknowledged)
 	}
 	switch {
 	case c.rejection != "":
@@ -144,7 +144,7 @@ func (c *confirmation) checkTypes() (latest intent.Revision) {
 	return latest
 }
 
-func (c *confirmation) checkInstaller(report intent.Acknowledgment) {
+func (c *confirmation) checkInstaller(report *intent.InstallerStatus) {
 	if report.Error != "" {
 		c.miss("its agent can't apply objects: " + report.Error)
 		return
@@ -158,21 +158,21 @@ func (c *confirmation) checkInstaller(report intent.Acknowledgment) {
 
 // checkAgent checks the agent's report on istiod. An agent reports the revision of its last
 // update, which is older than the step if the change has nothing for xDS.
-func (c *confirmation) checkAgent(report intent.Acknowledgment, acknowledged intent.Revision) {
+func (c *confirmation) checkAgent(agent intent.AgentStatus, acknowledged intent.Revision) {
 	if c.missing != "" {
 		return
 	}
-	if report.Agent == nil || !c.IsReportCurrent && report.Revision < max(1, min(c.since, acknowledged)) {
+	if agent.Report == nil || !c.IsReportCurrent && agent.Revision < max(1, min(c.since, acknowledged)) {
 		c.miss("no agent has reported that istiod has the change")
 		return
 	}
-	c.miss(report.Agent.AckError)
+	c.miss(agent.Report.AckError)
 	if c.missing == "" && c.require != waves.Acknowledged { // an istiod that is still starting lacks objects, and rejects none
-		c.miss(report.Agent.ReadError)
-		c.checkFailures("istiod does not use", report.Agent.UnusedCount(), report.Agent.Failures())
+		c.miss(agent.Report.ReadError)
+		c.checkFailures("istiod does not use", agent.Report.UnusedCount(), agent.Report.Failures())
 	}
 	c.isUnverified = c.missing != ""
-	if c.require == waves.ProxiesInSync && !report.Agent.HasProxiesInSync() {
+	if c.require == waves.ProxiesInSync && !agent.Report.HasProxiesInSync() {
 		c.miss("its agent has not seen all proxies in sync")
 	}
 }

@@ -12,43 +12,45 @@ import (
 // revision, by which it confirms rollouts, retentions and deletions. It keeps that revision only if its hash is
 // that of a configuration which the cluster was sent, and otherwise gets revision 0, which confirms nothing.
 // Acknowledgments over xDS stay as they are, because their stream knows what it has sent.
-func (o *Observer) Verify(set *state.Set, acknowledgments ...intent.Acknowledgment) []intent.Acknowledgment {
+func (o *Observer) Verify(set *state.Set, acknowledgments ...intent.ClusterStatus) []intent.ClusterStatus {
 	out, h := slices.Clone(acknowledgments), o.newHistory(set, "")
 	for i, a := range out {
-		if a.Type == intent.BundleType || a.Type == intent.AgentType {
-			out[i].Revision = o.verifiedRevision(h, a)
+		if a.Installer != nil {
+			out[i].Installer = new(*a.Installer)
+			out[i].Installer.Revision = o.verifiedRevision(h, a.Cluster, a.Installer.Acknowledgment, set.InstallerStatus(a.Cluster).Acknowledgment, isBundleHash)
+		}
+		if a.Agent != nil {
+			out[i].Agent = new(*a.Agent)
+			out[i].Agent.Revision = o.verifiedRevision(h, a.Cluster, a.Agent.Acknowledgment, set.AgentStatus(a.Cluster).Acknowledgment, isXDSHash)
 		}
 	}
 	return out
 }
 
 // verifiedRevision returns the revision for which a report counts. Only a report that is behind needs the history.
-func (o *Observer) verifiedRevision(h *history, report intent.Acknowledgment) intent.Revision {
+// known is the stored report of the same kind.
+func (o *Observer) verifiedRevision(h *history, cluster intent.Path, report, known intent.Acknowledgment, isHashOf func(string, *snapshot.Summary) bool) intent.Revision {
 	if report.Revision == 0 || report.Version == "" {
 		return 0
 	}
+	isAbout := func(summary *snapshot.Summary) bool { return summary != nil && isHashOf(report.Version, summary) }
 	if report.Revision <= h.current.Revision() {
-		if o.isBuilt(report.Revision) && isReportAbout(report, o.Snapshots.Summary(report.Cluster)) {
+		if o.isBuilt(report.Revision) && isAbout(o.Snapshots.Summary(cluster)) {
 			return report.Revision
 		}
-		if then := h.snapshotAt(report.Revision, report.Cluster); then != nil && isReportAbout(report, then.Summary()) {
+		if then := h.snapshotAt(report.Revision, cluster); then != nil && isAbout(then.Summary()) {
 			return report.Revision
 		}
 	}
-	if known := h.current.Acknowledgment(report.Cluster, report.Type); known.Version == report.Version {
+	if known.Version == report.Version {
 		return min(known.Revision, report.Revision) // the history may have lost it since
 	}
 	return 0
 }
 
-// isReportAbout reports whether a report has the hash of a configuration, which may be nil.
-func isReportAbout(report intent.Acknowledgment, summary *snapshot.Summary) bool {
-	switch {
-	case summary == nil:
-		return false
-	case report.Type == intent.AgentType:
-		return report.Version == summary.XDSHash()
-	}
-	_, isKnown := findChannel(report.Version, summary)
+func isXDSHash(hash string, summary *snapshot.Summary) bool { return hash == summary.XDSHash() }
+
+func isBundleHash(hash string, summary *snapshot.Summary) bool {
+	_, isKnown := findChannel(hash, summary)
 	return isKnown
 }

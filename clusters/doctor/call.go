@@ -281,7 +281,7 @@ func (c *callExamination) notes() (notes []string) {
 		case e.facts == nil:
 			silent = append(silent, name)
 		case !c.HasCurrentFacts(e.cluster):
-			notes = append(notes, fmt.Sprintf("The facts of %s may be out of date: its agent last reported at %s.", name, c.Set.AgentReport(e.cluster).At.UTC().Format(time.RFC3339)))
+			notes = append(notes, fmt.Sprintf("The facts of %s may be out of date: its agent last reported at %s.", name, c.Set.AgentStatus(e.cluster).At.UTC().Format(time.RFC3339)))
 		case len(e.facts.Errors) > 0 || len(e.facts.Meshes) == 0 || e.facts.Kubernetes == nil:
 			notes = append(notes, fmt.Sprintf("Some facts of %s are unknown: `meshwright doctor %[1]s` says why.", name))
 		case len(e.missing) > 0:

@@ -21,7 +21,7 @@ func explainCall(t *testing.T, set *state.Set, canSeeFacts func(intent.Path, ...
 	t.Helper()
 	examiner := &doctor.CallExaminer{
 		Set: set, CanSee: canSeeFacts,
-		HasCurrentFacts: func(cluster intent.Path) bool { return set.AgentReport(cluster).At.Equal(fleettest.Epoch) },
+		HasCurrentFacts: func(cluster intent.Path) bool { return set.AgentStatus(cluster).At.Equal(fleettest.Epoch) },
 	}
 	e, err := traffic.Explain(t.Context(), traffic.Inquiry{
 		Set: set, CanSee: readAllOn, Examine: examiner.Examine,

@@ -50,14 +50,14 @@ func healthyFacts(set *state.Set, cluster intent.Path) *intent.ClusterFacts {
 }
 
 // report returns the acknowledgments with which an agent confirms facts at a time.
-func report(cluster intent.Path, facts *intent.ClusterFacts, at time.Time) []intent.Acknowledgment {
-	return []intent.Acknowledgment{
-		{Cluster: cluster, Type: intent.AgentType, At: at, Agent: &intent.AgentReport{}},
-		{Cluster: cluster, Type: intent.FactsType, At: at, Facts: facts},
+func report(cluster intent.Path, facts *intent.ClusterFacts, at time.Time) []intent.ClusterStatus {
+	return []intent.ClusterStatus{
+		{Cluster: cluster, Agent: &intent.AgentStatus{Acknowledgment: intent.Acknowledgment{At: at}, Report: &intent.AgentReport{}}},
+		{Cluster: cluster, Facts: &intent.FactsStatus{At: at, Facts: facts}},
 	}
 }
 
-func acknowledge(t testing.TB, m *fleettest.MemoryStore, acknowledgments ...intent.Acknowledgment) {
+func acknowledge(t testing.TB, m *fleettest.MemoryStore, acknowledgments ...intent.ClusterStatus) {
 	t.Helper()
 	if err := m.Run(rules.Command{Kind: rules.Acknowledge, At: fleettest.Epoch, Acknowledgments: acknowledgments}); err != nil {
 		t.Fatal(err)
@@ -241,7 +241,7 @@ func TestFindings(t *testing.T) {
 		c.facts(f)
 		now := fleettest.Epoch
 		own := report(server, f.server, now)
-		own[0].Agent.ClockSkewSeconds = int64(f.clockSkew.Seconds())
+		own[0].Agent.Report.ClockSkewSeconds = int64(f.clockSkew.Seconds())
 		acknowledge(t, m, append(own, report(client, f.client, now.Add(-f.clientAge))...)...)
 		fmt.Fprintf(&out, "# %s\n", c.name)
 		fmt.Fprintf(&calls, "# %s\n%s", c.name, describeCall(explainCall(t, m.Set(), readAllOn)))

@@ -28,7 +28,7 @@ func newChain(t testing.TB, shops int) *fleettest.MemoryStore {
 	for i := range 10 {
 		m.MustApply(t, fleettest.ServiceOps(t, 0, i)...)
 	}
-	var all []intent.Acknowledgment
+	var all []intent.ClusterStatus
 	for i := range shops + 1 {
 		all = append(all, report(fleettest.ClusterPath(i), healthyFacts(m.Set(), fleettest.ClusterPath(i)), fleettest.Epoch)...)
 	}

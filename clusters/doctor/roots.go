@@ -30,7 +30,7 @@ func trustOf(f *intent.ClusterFacts) (t trust, isKnown bool) {
 // currentTrust is like trustOf, but is also false if the cluster's agent has stopped reporting.
 func currentTrust(set *state.Set, cluster intent.Path, now time.Time) (trust, bool) {
 	t, isKnown := trustOf(set.Facts(cluster).Facts)
-	return t, isKnown && now.Sub(set.AgentReport(cluster).At) <= clusters.MaxReportAge
+	return t, isKnown && now.Sub(set.AgentStatus(cluster).At) <= clusters.MaxReportAge
 }
 
 // allowsMutualTLS reports whether each of two meshes accepts a root of the other. While a mesh has

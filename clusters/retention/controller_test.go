@@ -61,10 +61,10 @@ func (r *rig) run(c rules.Command) {
 func (r *rig) confirm(i int) {
 	r.t.Helper()
 	summary := r.snapshots.Build(r.Set(), fleettest.ClusterPath(i)).Summary()
-	all := []intent.Acknowledgment{{Cluster: summary.Cluster, Type: intent.SnapshotType, Version: summary.XDSHash(), Revision: summary.Revision, At: r.now}}
+	all := []intent.ClusterStatus{{Cluster: summary.Cluster, Snapshot: &intent.Acknowledgment{Version: summary.XDSHash(), Revision: summary.Revision, At: r.now}}}
 	for _, typ := range resource.XDSTypes {
 		version, _ := summary.XDSVersion(typ.ID)
-		all = append(all, intent.Acknowledgment{Cluster: summary.Cluster, Type: typ.GroupKind(), Version: version, Revision: summary.Revision, At: r.now})
+		all = append(all, intent.ClusterStatus{Cluster: summary.Cluster, Types: map[string]intent.Acknowledgment{typ.GroupKind(): {Version: version, Revision: summary.Revision, At: r.now}}})
 	}
 	r.run(rules.Command{Kind: rules.Acknowledge, Acknowledgments: all})
 }

@@ -23,16 +23,16 @@ func TestRolloutState(t *testing.T) {
 	policy := slices.Collect(snap.Resources(resource.AuthorizationPolicy).All())[0]
 	fresh := intent.FailedObject{Kind: "AuthorizationPolicy", Namespace: "shop", Name: policy.Name, Message: "no"}
 	refusedBefore := response.TypeStatus{Wanted: "bad", Sent: &response.VersionAt{Version: "bad", Revision: before}, Rejected: &response.Rejection{Version: "bad"}}
-	agent := func(revision intent.Revision, synced int, unused intent.FailedObject) intent.Acknowledgment {
+	agent := func(revision intent.Revision, synced int, unused intent.FailedObject) intent.ClusterStatus {
 		report := &intent.AgentReport{Istiods: []intent.Istiod{{Proxies: 2, SyncedProxies: synced}}, Unused: []intent.UnusedObject{{FailedObject: unused}}}
-		return intent.Acknowledgment{Type: intent.AgentType, Revision: revision, Agent: report}
+		return intent.ClusterStatus{Agent: &intent.AgentStatus{Acknowledgment: intent.Acknowledgment{Revision: revision}, Report: report}}
 	}
-	failing := func(report intent.AgentReport) intent.Acknowledgment {
-		return intent.Acknowledgment{Type: intent.AgentType, Revision: after, Agent: &report}
+	failing := func(report intent.AgentReport) intent.ClusterStatus {
+		return intent.ClusterStatus{Agent: &intent.AgentStatus{Acknowledgment: intent.Acknowledgment{Revision: after}, Report: &report}}
 	}
 	for _, tc := range []struct {
 		require waves.Requirement
-		report  intent.Acknowledgment
+		report  intent.ClusterStatus
 		want    string
 	}{
 		{waves.Acknowledged, agent(after, 0, fresh), "InSync "},
@@ -49,14 +49,17 @@ func TestRolloutState(t *testing.T) {
 		{waves.Accepted, agent(after, 2, fresh), "Rejected istiod does not use AuthorizationPolicy shop/" + policy.Name + ": no"},
 		{waves.ProxiesInSync, agent(after, 1, known), "Pending its agent has not seen all proxies in sync"},
 		{waves.ProxiesInSync, agent(after, 2, known), "InSync "},
-		{waves.Acknowledged, intent.Acknowledgment{Type: intent.BundleType, Revision: after, Failed: 21, Failures: []intent.FailedObject{known}}, "Pending the installer could not apply more objects than before, and the report names only some of them"},
-		{waves.Acknowledged, intent.Acknowledgment{Type: intent.BundleType, Revision: before}, "Pending its installer has not applied the bundle"},
-		{waves.Acknowledged, intent.Acknowledgment{Type: intent.BundleType, Revision: after, Failures: []intent.FailedObject{fresh}}, "Rejected the installer could not apply AuthorizationPolicy shop/" + policy.Name + ": no"},
+		{waves.Acknowledged, intent.ClusterStatus{Installer: &intent.InstallerStatus{Acknowledgment: intent.Acknowledgment{Revision: after}, Failed: 21, Failures: []intent.FailedObject{known}}}, "Pending the installer could not apply more objects than before, and the report names only some of them"},
+		{waves.Acknowledged, intent.ClusterStatus{Installer: &intent.InstallerStatus{Acknowledgment: intent.Acknowledgment{Revision: before}}}, "Pending its installer has not applied the bundle"},
+		{waves.Acknowledged, intent.ClusterStatus{Installer: &intent.InstallerStatus{Acknowledgment: intent.Acknowledgment{Revision: after}, Failures: []intent.FailedObject{fresh}}}, "Rejected the installer could not apply AuthorizationPolicy shop/" + policy.Name + ": no"},
 	} {
 		store, strategy := fleettest.Fleet(t, 2), firstWave("c0")
-		report := func(a intent.Acknowledgment, at time.Duration) {
-			a.Cluster, a.At = cluster, fleettest.Epoch.Add(at)
-			if err := store.Run(rules.Command{Kind: rules.Acknowledge, Acknowledgments: []intent.Acknowledgment{a}}); err != nil {
+		report := func(a intent.ClusterStatus, at time.Duration) {
+			a.Cluster = cluster
+			a = a.MapAcknowledgments(func(a intent.Acknowledgment) intent.Acknowledgment {
+				return intent.Acknowledgment{Revision: a.Revision, At: fleettest.Epoch.Add(at)}
+			})
+			if err := store.Run(rules.Command{Kind: rules.Acknowledge, Acknowledgments: []intent.ClusterStatus{a}}); err != nil {
 				t.Fatal(err)
 			}
 		}

@@ -140,8 +140,8 @@ func TestHeldClusterWarning(t *testing.T) {
 		nil, // the client's objects don't change
 	} {
 		h := newHub(t)
-		report := intent.Acknowledgment{Cluster: fleettest.ClusterPath(cluster), Type: intent.AgentType, Agent: &intent.AgentReport{HeldBack: "lost writes"}}
-		if err := h.Run(rules.Command{Kind: rules.Acknowledge, Acknowledgments: []intent.Acknowledgment{report}}); err != nil {
+		report := intent.ClusterStatus{Cluster: fleettest.ClusterPath(cluster), Agent: &intent.AgentStatus{Report: &intent.AgentReport{HeldBack: "lost writes"}}}
+		if err := h.Run(rules.Command{Kind: rules.Acknowledge, Acknowledgments: []intent.ClusterStatus{report}}); err != nil {
 			t.Fatal(err)
 		}
 		if got := h.mustSubmit(Options{}, h.allow("PUT")).Warnings; !slices.Equal(got, want) {

@@ -119,9 +119,9 @@ func TestExportRevivesNoAgent(t *testing.T) {
 func TestLostAcknowledgments(t *testing.T) {
 	cluster := intent.ClusterPath("acme", "a")
 	s := mustApply(t, state.NewSet(), Command{Kind: Transact, Ops: []intent.Op{putOp(cluster, &intent.ClusterSpec{}, nil)}})
-	s = mustApply(t, s, Command{Kind: Acknowledge, Acknowledgments: []intent.Acknowledgment{{Cluster: cluster, Type: "t", Version: "v", Revision: 1}}})
+	s = mustApply(t, s, Command{Kind: Acknowledge, Acknowledgments: []intent.ClusterStatus{{Cluster: cluster, Types: map[string]intent.Acknowledgment{"t": {Version: "v", Revision: 1}}}}})
 	for name, next := range map[string]*state.Set{"restored": mustRestore(t, state.NewSet(), s), "recovered": s.WithNewStoreID("next")} {
-		if got := next.Acknowledged(cluster)["t"]; got.Type != "t" || got.Version != "" || got.Revision != 0 {
+		if got, ok := next.ClusterStatus(cluster).Types["t"]; !ok || got.Version != "" || got.Revision != 0 {
 			t.Errorf("%s: %+v", name, got)
 		}
 	}

@@ -124,7 +124,7 @@ func (s *scenario) line(line string) string {
 		f := strings.Fields(rest)
 		rev, err := strconv.ParseUint(f[3], 10, 64)
 		s.must(err)
-		return s.apply(Command{Kind: Acknowledge, Acknowledgments: []intent.Acknowledgment{{Cluster: lengthen(f[0]), Type: f[1], Version: f[2], Revision: intent.Revision(rev), At: s.at}}})
+		return s.apply(Command{Kind: Acknowledge, Acknowledgments: []intent.ClusterStatus{{Cluster: lengthen(f[0]), Types: map[string]intent.Acknowledgment{f[1]: {Version: f[2], Revision: intent.Revision(rev), At: s.at}}}}})
 	case "RESTORE":
 		s.set = restore(s.t, s.set)
 		return ""
@@ -329,7 +329,7 @@ func (s *scenario) ask(word, rest string) string {
 		s.must(err)
 		fmt.Fprintf(&b, "\t%s\n", agent)
 	case "ACKNOWLEDGED":
-		confirmed := s.set.Acknowledged(lengthen(rest))
+		confirmed := s.set.ClusterStatus(lengthen(rest)).Types
 		for _, typ := range slices.Sorted(maps.Keys(confirmed)) {
 			c := confirmed[typ]
 			fmt.Fprintf(&b, "\t%s %s r%s at %s\n", typ, c.Version, c.Revision, c.At.Format(time.TimeOnly))

@@ -46,5 +46,5 @@ type Command struct {
 	Control         *RolloutControl
 	Quarantine      *QuarantineChange
 	Backup          *state.Set
-	Acknowledgments []intent.Acknowledgment
+	Acknowledgments []intent.ClusterStatus
 }

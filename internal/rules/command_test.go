@@ -14,8 +14,8 @@ import (
 func TestApplyRefusesMalformed(t *testing.T) {
 	p := intent.ClusterPath("acme", "a")
 	o := &intent.Object{Path: p, Metadata: intent.Metadata{Name: "a"}, Spec: &intent.ClusterSpec{}}
-	confirmation := func(c intent.Acknowledgment) Command {
-		return Command{Kind: Acknowledge, Acknowledgments: []intent.Acknowledgment{c}}
+	confirmation := func(c intent.ClusterStatus) Command {
+		return Command{Kind: Acknowledge, Acknowledgments: []intent.ClusterStatus{c}}
 	}
 	for name, c := range map[string]Command{
 		"too many":         {Kind: Transact, Ops: slices.Repeat([]intent.Op{{Method: intent.Put, Path: p, Object: o}}, intent.MaxOps+1)},
@@ -28,9 +28,10 @@ func TestApplyRefusesMalformed(t *testing.T) {
 		"another's spec":   {Kind: Transact, Ops: []intent.Op{{Method: intent.Put, Path: p, Object: &intent.Object{Spec: &intent.GroupSpec{}}}}},
 		"long ID":          {Kind: Transact, ID: strings.Repeat("x", MaxIdempotencyKeyBytes+1)},
 		"unknown kind":     {Kind: "reboot"},
-		"confirm no type":  confirmation(intent.Acknowledgment{Cluster: p}),
-		"confirm long":     confirmation(intent.Acknowledgment{Cluster: p, Type: strings.Repeat("x", 201)}),
-		"confirm long ver": confirmation(intent.Acknowledgment{Cluster: p, Type: "x", Version: strings.Repeat("x", 201)}),
+		"confirm nothing":  confirmation(intent.ClusterStatus{Cluster: p}),
+		"confirm no type":  confirmation(intent.ClusterStatus{Cluster: p, Types: map[string]intent.Acknowledgment{"": {}}}),
+		"confirm long":     confirmation(intent.ClusterStatus{Cluster: p, Types: map[string]intent.Acknowledgment{strings.Repeat("x", 201): {}}}),
+		"confirm long ver": confirmation(intent.ClusterStatus{Cluster: p, Types: map[string]intent.Acknowledgment{"x": {Version: strings.Repeat("x", 201)}}}),
 	} {
 		s := state.NewSet()
 		next, r, err := Apply(s, c)

@@ -157,7 +157,7 @@ func TestConcurrentApply(t *testing.T) {
 	for i := range 50 {
 		next := mustApply(t, s, inbound(fmt.Sprint("in-", i)))
 		sets = append(sets, next) // shares its inbounds with the one after it
-		s = mustApply(t, next, Command{Kind: Acknowledge, Acknowledgments: []intent.Acknowledgment{{Cluster: intent.ClusterPath("acme", "a"), Type: fmt.Sprint(i), Version: "v"}}})
+		s = mustApply(t, next, Command{Kind: Acknowledge, Acknowledgments: []intent.ClusterStatus{{Cluster: intent.ClusterPath("acme", "a"), Types: map[string]intent.Acknowledgment{fmt.Sprint(i): {Version: "v"}}}}})
 		sets = append(sets, s)
 		for _, old := range sets[max(0, len(sets)-4):] {
 			count := old.Len(intent.KindInbound)
@@ -185,7 +185,7 @@ func TestConcurrentApply(t *testing.T) {
 						t.Errorf("%s has no address", o.Path)
 					}
 				}
-				old.Acknowledged(intent.ClusterPath("acme", "a"))
+				old.ClusterStatus(intent.ClusterPath("acme", "a"))
 			})
 		}
 	}

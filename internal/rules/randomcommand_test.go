@@ -184,7 +184,7 @@ func randomCommand(t *rapid.T) write {
 		return c
 	case 1:
 		c.Kind = Acknowledge
-		c.Acknowledgments = []intent.Acknowledgment{{Cluster: randomPath(t), Type: "Gateway", Version: "v", Revision: intent.Revision(rapid.IntRange(1, 9).Draw(t, "revision"))}}
+		c.Acknowledgments = []intent.ClusterStatus{{Cluster: randomPath(t), Types: map[string]intent.Acknowledgment{"Gateway": {Version: "v", Revision: intent.Revision(rapid.IntRange(1, 9).Draw(t, "revision"))}}}}
 		return c
 	case 2, 3, 4:
 		c.Kind, c.Lease = Acquire, randomLease(t)

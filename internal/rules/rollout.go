@@ -166,12 +166,13 @@ func reportedFailures(s *state.Set, steps []waves.Step) map[string]intent.Failur
 	var out map[string]intent.Failures
 	for _, step := range steps {
 		for _, name := range step.Clusters {
-			reports := s.Acknowledged(intent.ParseClusterName(name))
-			if failures := slices.Concat(reports[intent.BundleType].Failures, reports[intent.AgentType].Agent.Failures()); len(failures) > 0 {
+			cluster := intent.ParseClusterName(name)
+			installer, agent := s.InstallerStatus(cluster), s.AgentStatus(cluster).Report
+			if failures := slices.Concat(installer.Failures, agent.Failures()); len(failures) > 0 {
 				if out == nil {
 					out = map[string]intent.Failures{}
 				}
-				out[name] = intent.Failures{Count: reports[intent.BundleType].Failed + reports[intent.AgentType].Agent.UnusedCount(), Objects: failures}
+				out[name] = intent.Failures{Count: installer.Failed + agent.UnusedCount(), Objects: failures}
 			}
 		}
 	}

@@ -36,7 +36,7 @@ func TestDeleteEverything(t *testing.T) {
 			rt.Errorf("the index still has %q for %s", key, p)
 			return true
 		})
-		left := slices.DeleteFunc(slices.Collect(s.Records()), func(r state.Record) bool { return r.Acknowledgment == nil })
+		left := slices.DeleteFunc(slices.Collect(s.Records()), func(r state.Record) bool { return r.Status == nil })
 		if vipsOf(s).Len() > 0 || len(left) > 0 {
 			rt.Errorf("%d addresses and %d acknowledgments are left", vipsOf(s).Len(), len(left))
 		}

@@ -21,19 +21,19 @@ func (s *Set) Agent(cluster intent.Path) intent.AgentSpec {
 func (s *Set) HasAgent(cluster intent.Path) bool {
 	agent := s.Agent(cluster)
 	hasOnlyRevocation := !agent.CertificatesValidFrom.IsZero() && len(agent.JoinTokens) == 0 && agent.Accepted == intent.Acceptance{}
-	return s.AgentReport(cluster).Agent != nil || s.Get(intent.AgentPath(cluster)) != nil && !hasOnlyRevocation
+	return s.AgentStatus(cluster).Report != nil || s.Get(intent.AgentPath(cluster)) != nil && !hasOnlyRevocation
 }
 
 // IsHeld reports whether the agent of a cluster has last reported that it holds back an update.
 func (s *Set) IsHeld(cluster intent.Path) bool {
-	report := s.AgentReport(cluster).Agent
+	report := s.AgentStatus(cluster).Report
 	return report != nil && report.HeldBack != ""
 }
 
 // HasJoinedAgent reports whether an agent of a cluster has joined, or has ever reported. Unlike for
 // [Set.HasAgent], an unused join token does not count.
 func (s *Set) HasJoinedAgent(cluster intent.Path) bool {
-	return s.AgentReport(cluster).Agent != nil ||
+	return s.AgentStatus(cluster).Report != nil ||
 		slices.ContainsFunc(s.Agent(cluster).JoinTokens, func(t intent.JoinToken) bool { return t.UsedBy != "" })
 }
 

@@ -33,10 +33,10 @@ type Outcome struct {
 	Objects []StoredObject `json:"objects,omitempty"` // an object without a body is deleted
 	VIPs    []StoredVIP    `json:"vips,omitempty"`    // a zero VIP releases the host's addresses
 
-	ResetClusters   []intent.Path           `json:"resetClusters,omitempty"` // their status is deleted
-	Tombstones      []Tombstone             `json:"tombstones,omitempty"`
-	Claim           *intent.ClaimStatus     `json:"claim,omitempty"`
-	Acknowledgments []intent.Acknowledgment `json:"acknowledgments,omitempty"`
+	ResetClusters []intent.Path          `json:"resetClusters,omitempty"` // their status is deleted
+	Tombstones    []Tombstone            `json:"tombstones,omitempty"`
+	Claim         *intent.ClaimStatus    `json:"claim,omitempty"`
+	Statuses      []intent.ClusterStatus `json:"statuses,omitempty"`
 
 	RetiredAuthorities *[]string        `json:"retiredAuthorities,omitempty"`
 	Lease              *LeaseChange     `json:"lease,omitempty"`
@@ -56,7 +56,7 @@ type Outcome struct {
 
 // isEmpty reports whether the outcome of a write changes nothing.
 func (o *Outcome) isEmpty() bool {
-	return len(o.Writes) == 0 && len(o.Acknowledgments) == 0 && o.Lease == nil
+	return len(o.Writes) == 0 && len(o.Statuses) == 0 && o.Lease == nil
 }
 
 // Encode returns the outcome as a log entry for a store at a format: one byte for the format, followed by CBOR.
@@ -147,8 +147,8 @@ func (tx *Txn) apply(o *Outcome) ([]Change, error) {
 	for _, t := range o.Tombstones {
 		tx.PutTombstone(t)
 	}
-	for _, a := range o.Acknowledgments {
-		tx.acknowledge(a)
+	for _, update := range o.Statuses {
+		tx.updateStatus(update)
 	}
 	if o.Claim != nil {
 		tx.PutClaim(o.Claim)

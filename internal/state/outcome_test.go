@@ -49,6 +49,7 @@ func examples() map[string]*Outcome {
 	put.VIPs = []StoredVIP{{"a.example", NewSet().VIPAt(1)}, {Host: "b.example"}}
 	put.Receipt = &Receipt{ID: "key", Tenant: a, Digest: "0f1e", Effects: "c", Rollout: rollout}
 	ops := []intent.Op{{Method: intent.Put, Path: a, Object: put.Objects[0].Body}}
+	acknowledged := intent.Acknowledgment{Version: "9b74", Revision: 7, At: epoch}
 	return map[string]*Outcome{
 		"put":    put,
 		"delete": {Writes: Keys{1}, Objects: []StoredObject{{Path: a}}, ResetClusters: []intent.Path{a}, Tombstones: []Tombstone{{a, epoch}}},
@@ -57,15 +58,17 @@ func examples() map[string]*Outcome {
 			Strategy: waves.Strategy{Waves: []waves.Wave{{Percent: 10}}, Soak: "1m", Absent: waves.Absence{Policy: waves.Skip}, Metric: &waves.Metric{Query: "up", Min: new(0.0)}},
 			Progress: waves.Progress{Steps: []waves.Step{{Wave: 1, Clusters: []string{"acme/a"}, Required: map[waves.Phase][]string{waves.Progressing: {"acme/a"}}}}},
 		}}}}},
-		"status": {Claim: &intent.ClaimStatus{Cluster: a}, Acknowledgments: []intent.Acknowledgment{{
-			Cluster: a, Type: intent.BundleType, Version: "9b74", Revision: 7, At: epoch,
-			Failed: 2, Failures: []intent.FailedObject{{Kind: "Secret", Namespace: "shop", Name: "tls", Message: "belongs to kubectl"}},
-		}, {
-			Cluster: a, Type: intent.AgentType, Revision: 7, At: epoch,
-			Agent: &intent.AgentReport{
+		"status": {Claim: &intent.ClaimStatus{Cluster: a}, Statuses: []intent.ClusterStatus{{
+			Cluster: a, Types: map[string]intent.Acknowledgment{"g/A": acknowledged, "g/B": acknowledged}, Snapshot: &acknowledged,
+			Facts: &intent.FactsStatus{Digest: "51c0", At: epoch, Facts: &intent.ClusterFacts{}},
+			Installer: &intent.InstallerStatus{
+				Acknowledgment: acknowledged,
+				Failed:         2, Failures: []intent.FailedObject{{Kind: "Secret", Namespace: "shop", Name: "tls", Message: "belongs to kubectl"}},
+			},
+			Agent: &intent.AgentStatus{Acknowledgment: acknowledged, Report: &intent.AgentReport{
 				Version: "1.4.0", Istiods: []intent.Istiod{{Name: "10.0.0.7:15014", Version: "1.29.6", Proxies: 9, SyncedProxies: 8}}, Objects: 40, Used: 39,
 				Unused: []intent.UnusedObject{{FailedObject: intent.FailedObject{Kind: "Gateway", Namespace: "shop", Name: "web", Message: "istiod has another one"}, State: intent.Shadowed}}, HeldBack: "too many deletions",
-			},
+			}},
 		}}},
 		"lease":    {Lease: &LeaseChange{Lease: intent.Lease{Name: "deploy", Holder: "pod-1", Duration: "15s", Token: 7}, IsRelease: true, Expired: []string{"old"}}},
 		"settings": {Writes: Keys{wildcardKey}, Settings: new(intent.DefaultSettings())},

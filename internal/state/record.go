@@ -24,18 +24,18 @@ import (
 //
 // The json tags are part of the store's format. Package raftstore/archive writes the records to files.
 type Record struct {
-	Header         *Header                `json:"header,omitempty"`
-	Object         *StoredObject          `json:"object,omitempty"`
-	VIP            *StoredVIP             `json:"vip,omitempty"`
-	Acknowledgment *intent.Acknowledgment `json:"acknowledgment,omitempty"`
-	Receipt        *Receipt               `json:"receipt,omitempty"`
-	Tombstone      *Tombstone             `json:"tombstone,omitempty"`
-	Claim          *intent.ClaimStatus    `json:"claim,omitempty"`
-	HistoryEntry   *StoredHistoryEntry    `json:"edit,omitempty"`
-	HistoryGap     *HistoryGap            `json:"historyGap,omitempty"`
-	Chunk          *Chunk                 `json:"chunk,omitempty"`
-	Writes         Keys                   `json:"writes,omitempty"` // of a recent outcome
-	Lease          *intent.Lease          `json:"lease,omitempty"`
+	Header       *Header               `json:"header,omitempty"`
+	Object       *StoredObject         `json:"object,omitempty"`
+	VIP          *StoredVIP            `json:"vip,omitempty"`
+	Status       *intent.ClusterStatus `json:"status,omitempty"`
+	Receipt      *Receipt              `json:"receipt,omitempty"`
+	Tombstone    *Tombstone            `json:"tombstone,omitempty"`
+	Claim        *intent.ClaimStatus   `json:"claim,omitempty"`
+	HistoryEntry *StoredHistoryEntry   `json:"edit,omitempty"`
+	HistoryGap   *HistoryGap           `json:"historyGap,omitempty"`
+	Chunk        *Chunk                `json:"chunk,omitempty"`
+	Writes       Keys                  `json:"writes,omitempty"` // of a recent outcome
+	Lease        *intent.Lease         `json:"lease,omitempty"`
 }
 
 // Header has the fields of a Set that belong to no object.
@@ -111,7 +111,7 @@ func (s *Set) Records() iter.Seq[Record] {
 			}
 		}
 		_ = yieldTree(s.vips, yield, func(host string, vip intent.VIP) Record { return Record{VIP: &StoredVIP{host, vip}} }) &&
-			yieldTree(s.acknowledged, yield, func(_ string, a intent.Acknowledgment) Record { return Record{Acknowledgment: &a} }) &&
+			yieldTree(s.statuses, yield, func(_ intent.Path, c intent.ClusterStatus) Record { return Record{Status: &c} }) &&
 			yieldTree(s.claims, yield, func(_ intent.Path, c *intent.ClaimStatus) Record { return Record{Claim: c} }) &&
 			yieldTree(s.tombstones, yield, func(p intent.Path, at time.Time) Record { return Record{Tombstone: &Tombstone{p, at}} }) &&
 			yieldTree(s.leases, yield, func(_ string, l intent.Lease) Record { return Record{Lease: &l} }) &&
@@ -217,8 +217,8 @@ func (s *Set) add(r Record) error {
 		for _, key := range vipKeys(r.VIP.VIP, r.VIP.Host) {
 			open(s.index).Set(key, intent.Path(r.VIP.Host))
 		}
-	case r.Acknowledgment != nil:
-		open(s.acknowledged).Set(acknowledgmentKey(r.Acknowledgment.Cluster, r.Acknowledgment.Type), *r.Acknowledgment)
+	case r.Status != nil:
+		open(s.statuses).Set(r.Status.Cluster, *r.Status)
 	case r.Tombstone != nil:
 		open(s.tombstones).Set(r.Tombstone.Cluster, r.Tombstone.RevokedBefore)
 	case r.Claim != nil:

@@ -30,17 +30,17 @@ type Set struct {
 	// on any of them at the same time, so all of them share one lock.
 	copying *sync.Mutex
 
-	objects      [21]tree[intent.Path, *intent.Object]  // in the order of AllKinds
-	index        tree[string, intent.Path]              // see index.go
-	vips         tree[string, intent.VIP]               // by global host
-	acknowledged tree[string, intent.Acknowledgment]    // by cluster and type
-	byID         tree[string, numberedReceipt]          // receipts, by tenant and ID
-	bySeq        tree[string, string]                   // their keys in byID, by tenant and age
-	usage        tree[intent.Path, Usage]               // by project
-	gaps         tree[intent.Path, intent.Revision]     // the last change that the history lacks, by cluster; "" for all clusters
-	leases       tree[string, intent.Lease]             // by name
-	tombstones   tree[intent.Path, time.Time]           // see [Tombstone]
-	claims       tree[intent.Path, *intent.ClaimStatus] // by cluster
+	objects    [21]tree[intent.Path, *intent.Object]   // in the order of AllKinds
+	index      tree[string, intent.Path]               // see index.go
+	vips       tree[string, intent.VIP]                // by global host
+	statuses   tree[intent.Path, intent.ClusterStatus] // by cluster
+	byID       tree[string, numberedReceipt]           // receipts, by tenant and ID
+	bySeq      tree[string, string]                    // their keys in byID, by tenant and age
+	usage      tree[intent.Path, Usage]                // by project
+	gaps       tree[intent.Path, intent.Revision]      // the last change that the history lacks, by cluster; "" for all clusters
+	leases     tree[string, intent.Lease]              // by name
+	tombstones tree[intent.Path, time.Time]            // see [Tombstone]
+	claims     tree[intent.Path, *intent.ClaimStatus]  // by cluster
 
 	selections *selections // of the clusters in objects
 	conflicts  *sync.Map   // the cache of [Set.Conflicts]
@@ -67,24 +67,24 @@ func InitialSet() *Set {
 // format.
 func NewSet() *Set {
 	s := &Set{
-		format:       NewestFormat,
-		settings:     intent.DefaultSettings(),
-		copying:      &sync.Mutex{},
-		index:        newTree[string, intent.Path](treeDegree),
-		vips:         newTree[string, intent.VIP](0),
-		acknowledged: newTree[string, intent.Acknowledgment](0),
-		byID:         newTree[string, numberedReceipt](0),
-		bySeq:        newTree[string, string](0),
-		usage:        newTree[intent.Path, Usage](treeDegree),
-		history:      history{entries: newTree[uint64, *HistoryEntry](treeDegree)},
-		gaps:         newTree[intent.Path, intent.Revision](0),
-		leases:       newTree[string, intent.Lease](0),
-		tombstones:   newTree[intent.Path, time.Time](0),
-		claims:       newTree[intent.Path, *intent.ClaimStatus](0),
-		recent:       recentWrites{bySequence: newTree[uint64, Keys](treeDegree)},
-		staged:       &stagedSets{},
-		conflicts:    &sync.Map{},
-		selections:   &selections{},
+		format:     NewestFormat,
+		settings:   intent.DefaultSettings(),
+		copying:    &sync.Mutex{},
+		index:      newTree[string, intent.Path](treeDegree),
+		vips:       newTree[string, intent.VIP](0),
+		statuses:   newTree[intent.Path, intent.ClusterStatus](0),
+		byID:       newTree[string, numberedReceipt](0),
+		bySeq:      newTree[string, string](0),
+		usage:      newTree[intent.Path, Usage](treeDegree),
+		history:    history{entries: newTree[uint64, *HistoryEntry](treeDegree)},
+		gaps:       newTree[intent.Path, intent.Revision](0),
+		leases:     newTree[string, intent.Lease](0),
+		tombstones: newTree[intent.Path, time.Time](0),
+		claims:     newTree[intent.Path, *intent.ClaimStatus](0),
+		recent:     recentWrites{bySequence: newTree[uint64, Keys](treeDegree)},
+		staged:     &stagedSets{},
+		conflicts:  &sync.Map{},
+		selections: &selections{},
 	}
 	for k := range s.objects {
 		s.objects[k] = newTree[intent.Path, *intent.Object](treeDegree)

@@ -79,11 +79,11 @@ func (tx *Txn) applyFork(f *Fork) error {
 		}
 	}
 
-	own := tx.next.acknowledged
-	tx.next.acknowledged = backup.acknowledged
+	own := tx.next.statuses
+	tx.next.statuses = backup.statuses
 	tx.forgetVersions()
-	for key, a := range open(own).Scan {
-		writable(tx, &tx.next.acknowledged).Set(key, a)
+	for cluster, status := range open(own).Scan {
+		writable(tx, &tx.next.statuses).Set(cluster, tx.next.ClusterStatus(cluster).With(status))
 	}
 
 	tx.next.byID, tx.next.bySeq = newTree[string, numberedReceipt](0), newTree[string, string](0)
@@ -116,17 +116,15 @@ func (s *Set) AcceptedAt(cluster intent.Path) time.Time {
 // forgetVersions marks the acknowledgments as being of unknown versions. The clusters may have
 // acknowledged later ones, which were lost with the writes.
 func (tx *Txn) forgetVersions() {
-	old := tx.next.acknowledged
-	tx.next.acknowledged = newTree[string, intent.Acknowledgment](0)
-	for key, a := range open(old).Scan {
-		if a.Facts == nil { // the version of facts is a digest of its own
-			a.Version, a.Revision = "", 0
+	old := tx.next.statuses
+	tx.next.statuses = newTree[intent.Path, intent.ClusterStatus](0)
+	for cluster, s := range open(old).Scan {
+		s = s.MapAcknowledgments(func(a intent.Acknowledgment) intent.Acknowledgment { return intent.Acknowledgment{At: a.At} })
+		if s.Agent != nil && s.Agent.Report != nil { // without its digest, the agent has to send the whole report again
+			report := *s.Agent.Report
+			report.Digest, s.Agent.Report = "", &report
 		}
-		if a.Agent != nil { // without its digest, the agent has to send the whole report again
-			report := *a.Agent
-			report.Digest, a.Agent = "", &report
-		}
-		open(tx.next.acknowledged).Set(key, a)
+		open(tx.next.statuses).Set(cluster, s)
 	}
 }
 

@@ -52,7 +52,7 @@ func TestClockSkew(t *testing.T) {
 			r := f.startInSync(c, h)
 			wait.True(t, "the hub knows the skew", func() bool {
 				for _, a := range h.tracker.TakeAcknowledgments() {
-					if a.Agent != nil && a.Agent.ClockSkewSeconds == int64(test.skew.Seconds()) {
+					if a.Agent != nil && a.Agent.Report.ClockSkewSeconds == int64(test.skew.Seconds()) {
 						return true
 					}
 				}

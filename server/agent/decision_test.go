@@ -307,7 +307,7 @@ func TestOlderBackup(t *testing.T) {
 	wait.True(t, "the agent reports the hold", func() bool {
 		for _, a := range h.tracker.TakeAcknowledgments() {
 			if a.Agent != nil {
-				got = a.Agent.Hold
+				got = a.Agent.Report.Hold
 			}
 		}
 		return got != nil

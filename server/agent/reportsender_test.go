@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -104,8 +105,13 @@ func TestReportDigests(t *testing.T) {
 		var stored []string
 		taken := h.tracker.TakeAcknowledgments()
 		for _, a := range taken {
-			stored = append(stored, a.Type)
+			for kind, isSet := range map[string]bool{"agent": a.Agent != nil, "bundle": a.Installer != nil, "facts": a.Facts != nil, "xds": a.Snapshot != nil || a.Types != nil} {
+				if isSet {
+					stored = append(stored, kind)
+				}
+			}
 		}
+		slices.Sort(stored)
 		if len(taken) > 0 {
 			if err := f.store.Run(rules.Command{Kind: rules.Acknowledge, At: time.Now(), Acknowledgments: taken}); err != nil {
 				t.Fatal(err)
@@ -115,13 +121,13 @@ func TestReportDigests(t *testing.T) {
 			t.Errorf("%s: the calls, and the stored types (-want +got):\n%s", step.name, diff)
 		}
 	}
-	stored := f.store.Set().AgentReport(cluster)
+	stored := f.store.Set().AgentStatus(cluster)
 	workloads, _ := json.Marshal(o.workloads)
 	want := []any{
 		"2 other " + report.HeldBack, &intent.ClusterFacts{Errors: []string{"the hub refuses the agent's facts: decode the facts: unexpected end of JSON input"}},
 		`[{"namespace":"shop","selector":"app=client"},{"namespace":"shop","selector":"app=server0","service":"svc0"}]`,
 	}
-	got := []any{fmt.Sprint(stored.Revision, " ", stored.Version, " ", stored.Agent.HeldBack), f.store.Set().Facts(cluster).Facts, string(workloads)}
+	got := []any{fmt.Sprint(stored.Revision, " ", stored.Version, " ", stored.Report.HeldBack), f.store.Set().Facts(cluster).Facts, string(workloads)}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("the last report, facts and workloads (-want +got):\n%s", diff)
 	}

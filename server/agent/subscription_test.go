@@ -107,7 +107,7 @@ func (f *fleet) storeReport(h *hub) func() bool {
 				f.t.Error(err)
 			}
 		}
-		return f.store.Set().AgentReport(fleettest.ClusterPath(1)).Revision == f.store.Set().Revision()
+		return f.store.Set().AgentStatus(fleettest.ClusterPath(1)).Revision == f.store.Set().Revision()
 	}
 }
 

@@ -71,7 +71,7 @@ func (in *inquiry) loadRevisions(clusters ...intent.Path) {
 	confirmed := in.Confirmed(missing...)
 	for _, cluster := range missing {
 		if in.revisions[cluster] = confirmed[cluster]; in.Set.IsQuarantined(cluster) { // it never gets its empty configuration
-			in.revisions[cluster] = max(in.Set.Acknowledgment(cluster, intent.SnapshotType).Revision, in.Set.Acknowledgment(cluster, intent.BundleType).Revision)
+			in.revisions[cluster] = max(in.Set.ConfirmedSnapshot(cluster).Revision, in.Set.InstallerStatus(cluster).Revision)
 		}
 	}
 }

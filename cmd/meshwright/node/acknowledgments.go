@@ -43,7 +43,7 @@ func (n *Node) writeAcknowledgments(ctx context.Context) {
 	pending := n.tracker.TakeAcknowledgments()
 	// An agent may have its configuration from a node that is ahead of this one.
 	set := n.store.Set()
-	if slices.ContainsFunc(pending, func(a intent.Acknowledgment) bool { return a.Revision > set.Revision() }) && n.store.Barrier(ctx) != nil {
+	if slices.ContainsFunc(pending, func(a intent.ClusterStatus) bool { return a.LatestRevision() > set.Revision() }) && n.store.Barrier(ctx) != nil {
 		n.tracker.ReturnAcknowledgments(pending)
 		return
 	}
@@ -63,7 +63,7 @@ func (n *Node) writeAcknowledgments(ctx context.Context) {
 }
 
 // nextBatch returns as many of the first acknowledgments as fit into one log entry.
-func nextBatch(pending []intent.Acknowledgment) []intent.Acknowledgment {
+func nextBatch(pending []intent.ClusterStatus) []intent.ClusterStatus {
 	size := 0
 	for i, a := range pending {
 		text, _ := json.Marshal(a) // it has only texts, numbers and times

@@ -128,9 +128,9 @@ func TestAgentConfirmsOnlyWhatWasSent(t *testing.T) {
 		wait.True(t, "the report of "+test.name+" is stored", func() bool {
 			n.writeAcknowledgments(t.Context())
 			set = n.store.Set()
-			return set.AgentReport(clusterURL).Version == test.hash && set.InstallerReport(clusterURL).Version == test.bundle
+			return set.AgentStatus(clusterURL).Version == test.hash && set.InstallerStatus(clusterURL).Version == test.bundle
 		})
-		got := []intent.Revision{set.AgentReport(clusterURL).Revision, set.InstallerReport(clusterURL).Revision, set.Acknowledgment(clusterURL, intent.SnapshotType).Revision}
+		got := []intent.Revision{set.AgentStatus(clusterURL).Revision, set.InstallerStatus(clusterURL).Revision, set.ConfirmedSnapshot(clusterURL).Revision}
 		if want := []intent.Revision{test.want, test.want, test.confirmed}; !slices.Equal(got, want) {
 			t.Errorf("after a report of %s, the agent, its bundle and the snapshot are at %v, want %v", test.name, got, want)
 		}

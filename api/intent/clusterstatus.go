@@ -1,6 +1,8 @@
 package intent
 
 import (
+	"cmp"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -8,17 +10,32 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// Acknowledgment is the last version of one type of configuration that a
-// cluster's istiod acknowledged (ACK), and the revision that the version was
-// generated from. That of type [BundleType] is the report of an installer, and
-// that of type [AgentType] the report of an agent.
+// ClusterStatus holds the last report of each kind from a cluster. An update is a ClusterStatus that
+// sets only some of the reports. Copies share the reports, so a stored report must not be modified.
+type ClusterStatus struct {
+	Cluster Path `json:"cluster"`
+
+	// Types holds the last version of each resource type that the cluster acknowledged over xDS.
+	Types map[string]Acknowledgment `json:"types,omitempty"`
+
+	// Snapshot is the last snapshot that all istiods had exactly. Its version is the hash of all xDS objects.
+	Snapshot *Acknowledgment `json:"snapshot,omitempty"`
+
+	Installer *InstallerStatus `json:"installer,omitempty"`
+	Agent     *AgentStatus     `json:"agent,omitempty"`
+	Facts     *FactsStatus     `json:"facts,omitempty"`
+}
+
+// Acknowledgment is a version of configuration that a cluster received, and the revision that it was generated from.
 type Acknowledgment struct {
-	Cluster  Path      `json:"cluster"`
-	Type     string    `json:"type"`
 	Version  string    `json:"version"`
 	Revision Revision  `json:"revision"`
 	At       time.Time `json:"at"`
+}
 
+// InstallerStatus is the result of applying a bundle. Its version is the hash of the bundle.
+type InstallerStatus struct {
+	Acknowledgment
 	Failed   int            `json:"failed,omitempty"`   // the number of objects that an installer could not apply
 	Failures []FailedObject `json:"failures,omitempty"` // the first of them, at most MaxFailures
 	Repairs  []Repair       `json:"repairs,omitempty"`  // the latest ones, at most MaxRepairs
@@ -27,15 +44,67 @@ type Acknowledgment struct {
 	IsFromAgent bool   `json:"fromAgent,omitempty"`
 	Error       string `json:"error,omitempty"`  // why it can't apply any object now
 	Digest      string `json:"digest,omitempty"` // by which it repeats the report
-
-	Agent *AgentReport `json:"agent,omitempty"`
-
-	Facts *ClusterFacts `json:"facts,omitempty"` // for the type [FactsType]
-
 }
 
-// BundleType is the type of the acknowledgment for a whole bundle.
-const BundleType = "bundle"
+// AgentStatus is an agent's report about a snapshot. Its version is the hash of all xDS objects.
+type AgentStatus struct {
+	Acknowledgment
+	Report *AgentReport `json:"report"`
+}
+
+// FactsStatus holds a cluster's facts. They are separate from the agent's report, which changes with each configuration.
+type FactsStatus struct {
+	Digest string        `json:"digest"`
+	At     time.Time     `json:"at"`
+	Facts  *ClusterFacts `json:"facts,omitempty"` // nil if the agent has none
+}
+
+// IsEmpty reports whether s contains no report.
+func (s ClusterStatus) IsEmpty() bool {
+	return len(s.Types) == 0 && s.Snapshot == nil && s.Installer == nil && s.Agent == nil && s.Facts == nil
+}
+
+// LatestRevision returns the highest revision of any report.
+func (s ClusterStatus) LatestRevision() Revision {
+	latest := max(cmp.Or(s.Snapshot, &Acknowledgment{}).Revision, cmp.Or(s.Installer, &InstallerStatus{}).Revision, cmp.Or(s.Agent, &AgentStatus{}).Revision)
+	for _, a := range s.Types {
+		latest = max(latest, a.Revision)
+	}
+	return latest
+}
+
+// With returns a copy of s in which the reports of update replace the reports of the same kind, whatever their age.
+func (s ClusterStatus) With(update ClusterStatus) ClusterStatus {
+	if len(update.Types) > 0 {
+		types := map[string]Acknowledgment{}
+		maps.Copy(types, s.Types)
+		maps.Copy(types, update.Types)
+		s.Types = types
+	}
+	return ClusterStatus{
+		Cluster: cmp.Or(update.Cluster, s.Cluster), Types: s.Types, Snapshot: cmp.Or(update.Snapshot, s.Snapshot),
+		Installer: cmp.Or(update.Installer, s.Installer), Agent: cmp.Or(update.Agent, s.Agent), Facts: cmp.Or(update.Facts, s.Facts),
+	}
+}
+
+// MapAcknowledgments returns s with a shallow copy of each report, in which f has replaced the acknowledgment.
+func (s ClusterStatus) MapAcknowledgments(f func(Acknowledgment) Acknowledgment) ClusterStatus {
+	s.Types = maps.Clone(s.Types)
+	for name, a := range s.Types {
+		s.Types[name] = f(a)
+	}
+	if s.Snapshot != nil {
+		s.Snapshot = new(f(*s.Snapshot))
+	}
+	if s.Installer != nil {
+		s.Installer = new(*s.Installer)
+		s.Installer.Acknowledgment = f(s.Installer.Acknowledgment)
+	}
+	if s.Agent != nil {
+		s.Agent = &AgentStatus{f(s.Agent.Acknowledgment), s.Agent.Report}
+	}
+	return s
+}
 
 // BundleKind is the kind of a [FailedObject] that stands for the whole bundle.
 const BundleKind = "Bundle"
@@ -58,13 +127,6 @@ type Repair struct {
 // MaxRepairs limits the repairs that the store keeps of one report.
 const MaxRepairs = 10
 
-// AgentType is the type of the acknowledgment with the report of an agent.
-const AgentType = "agent"
-
-// SnapshotType is the type of the acknowledgment for the last snapshot that all istiods of a cluster
-// had exactly. Its version is the hash of all objects that go over xDS.
-const SnapshotType = "snapshot"
-
 // MaxFailures limits the objects that the store keeps of one report.
 const MaxFailures = 20
 
@@ -73,7 +135,7 @@ const maxFailureText = 300
 
 // Sanitize shortens a report to the limits of the store, and makes its names and texts safe to print.
 // [DecodeClusterFacts] does so for the facts.
-func (a *Acknowledgment) Sanitize() {
+func (a *InstallerStatus) Sanitize() {
 	a.Failures = slices.Clone(a.Failures[:min(len(a.Failures), MaxFailures)])
 	for i := range a.Failures {
 		a.Failures[i].Sanitize()
@@ -85,10 +147,15 @@ func (a *Acknowledgment) Sanitize() {
 	}
 	sanitizeNames(&a.Version)
 	sanitizeTexts(&a.Error, &a.Digest)
-	if a.Agent == nil {
+}
+
+// Sanitize is like [InstallerStatus.Sanitize].
+func (a *AgentStatus) Sanitize() {
+	sanitizeNames(&a.Version)
+	if a.Report == nil {
 		return
 	}
-	r := *a.Agent
+	r := *a.Report
 	r.Unused = slices.Clone(r.Unused[:min(len(r.Unused), MaxFailures)])
 	for i := range r.Unused {
 		r.Unused[i].Sanitize()
@@ -103,7 +170,7 @@ func (a *Acknowledgment) Sanitize() {
 	}
 	sanitizeTexts(&r.Digest, &r.Version, &r.HeldBack, &r.Refusal, &r.AckError, &r.ReadError)
 	r.Hold = r.Hold.sanitized()
-	a.Agent = &r
+	a.Report = &r
 }
 
 // Sanitize shortens the names and the message to the limit of the store, and makes them safe to print.
