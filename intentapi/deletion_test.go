@@ -11,7 +11,6 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/internal/rules"
-	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
 // confirmAll has an istiod take exactly the current configuration of its cluster, and stores that.
@@ -112,89 +111,6 @@ func TestDeletionStatus(t *testing.T) {
 			}, got)
 		})
 	}
-}
-
-// TestDeletionBehindAgent checks that only a good report of the agent ends a deletion.
-func TestDeletionBehindAgent(t *testing.T) {
-	s := start(t)
-	s.fleet()
-	good := intent.AgentReport{Istiods: []intent.Istiod{{Name: "i"}}, Objects: 9, Used: 9}
-	agent := s.connect("edge-1", clusters.AgentProtocol)
-	s.acknowledgeAll(agent, "edge-1")
-	s.agentReports(good)
-	s.must(204, "DELETE", accessPath, "")
-	state := func() string { return s.states(accessPath)["acme/edge-1"] }
-	diff(t, "before it is sent", "Pending", state())
-
-	snap := s.snapshots.Build(s.store.Set(), intent.ClusterPath("acme", "edge-1"))
-	policies := s.intentStatus(accessPath).Clusters[0].StillInForce
-	const typeName = "security.istio.io/AuthorizationPolicy"
-	version := snap.XDSResources(resource.AuthorizationPolicy).Version()
-	agent.Sent(typeName, version, snap.Revision)
-	agent.Rejected(typeName, version, "it is held back")
-	diff(t, "while it is held back", "Rejected", state())
-	s.acknowledgeAll(agent, "edge-1")
-	diff(t, "before the report", "Sent", state())
-	s.agentReports(intent.AgentReport{AckError: "no istiod"})
-	diff(t, "without an istiod", "Unverified", state())
-	s.agentReports(good)
-	diff(t, "after a good report", map[string]string{}, s.states(accessPath))
-	s.agentReports(intent.AgentReport{AckError: "no istiod"})
-	diff(t, "after the loss of istiod", map[string]string{}, s.states(accessPath))
-
-	stale := good
-	stale.Surplus, stale.SurplusObjects = 1, []intent.FailedObject{{Kind: policies[0].Kind, Namespace: policies[0].Namespace, Name: policies[0].Name, Message: "a copy"}}
-	s.agentReports(stale)
-	diff(t, "with a stale copy", map[string]string{"acme/edge-1": "Unverified AuthorizationPolicy"}, s.inForce(accessPath))
-	diff(t, "the cluster", "Unverified istiod has 1 surplus object", s.attention()["acme/edge-1"])
-}
-
-// TestUndoneGrant grants and revokes access before the cluster has answered. Its last acknowledgment is
-// then of the current version, and proves nothing.
-func TestUndoneGrant(t *testing.T) {
-	const path = clientPath + "/access-points/write"
-	for _, protocol := range []string{"sotw", clusters.AgentProtocol} {
-		t.Run(protocol, func(t *testing.T) {
-			s := start(t)
-			s.fleet()
-			c := s.connect("edge-1", protocol)
-			confirm := func() {
-				if s.acknowledgeAll(c, "edge-1"); protocol == clusters.AgentProtocol {
-					s.agentReports(intent.AgentReport{})
-				}
-			}
-			send := func() {
-				snap := s.snapshots.Build(s.store.Set(), intent.ClusterPath("acme", "edge-1"))
-				c.Sent("security.istio.io/AuthorizationPolicy", snap.XDSResources(resource.AuthorizationPolicy).Version(), snap.Revision)
-			}
-			confirm()
-			s.must(201, "PUT", path, `{"metadata":{"name":"write"},"spec":{"action":"ALLOW","url":["/basket/*"],"access":["PUT"]}}`)
-			send()
-			s.must(204, "DELETE", path, "")
-			if protocol != clusters.AgentProtocol { // an agent gets nothing before it has answered
-				send()
-			}
-			diff(t, "without an answer", "Sent", s.states(path)["acme/edge-1"])
-			confirm()
-			diff(t, "with one", "", s.states(path)["acme/edge-1"])
-		})
-	}
-}
-
-// TestDeletionInBundle checks that the installer has to confirm the objects that it has applied.
-func TestDeletionInBundle(t *testing.T) {
-	const raw = tgPath + "/istio-resources/s"
-	s := start(t)
-	s.fleet()
-	s.must(201, "PUT", raw, `{"metadata":{"name":"s"},"spec":{"clusters":{"clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]},
-		"resource":{"apiVersion":"networking.k8s.io/v1","kind":"NetworkPolicy","metadata":{"name":"s"},"spec":{"podSelector":{},"policyTypes":["Ingress"]}}}}`)
-	istiod := s.connect("edge-1", "sotw")
-	s.install("?channel=bundle-only")
-	s.must(204, "DELETE", raw, "")
-	s.confirmAll(istiod, "edge-1")
-	diff(t, "after xDS alone", map[string]string{"acme/edge-1": "Pending NetworkPolicy"}, s.inForce(raw))
-	s.install("?channel=bundle-only")
-	diff(t, "after the installer", map[string]string{}, s.inForce(raw))
 }
 
 // TestIntentLeavesClusters moves an app away from like clusters that are not connected.
@@ -306,56 +222,4 @@ func TestViewsOfOfflineCluster(t *testing.T) {
 func sortedPending(p *response.PendingChanges) *response.PendingChanges {
 	slices.SortFunc(p.Objects, func(a, b response.PendingObject) int { return strings.Compare(fmt.Sprint(a), fmt.Sprint(b)) })
 	return p
-}
-
-// TestConfirmedByBothChannels checks that an installer without news does not make a cluster look older than it is.
-func TestConfirmedByBothChannels(t *testing.T) {
-	s := start(t)
-	s.fleet()
-	s.install("?channel=bundle-only")
-	s.must(204, "DELETE", accessPath, "")
-	s.visit("edge-1")
-	confirmed := s.store.Set().Revision()
-	s.must(201, "PUT", tgPath+"/istio-resources/s", `{"metadata":{"name":"s"},"spec":{"clusters":{"clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]},
-		"resource":{"apiVersion":"networking.k8s.io/v1","kind":"NetworkPolicy","metadata":{"name":"s"},"spec":{"podSelector":{},"policyTypes":["Ingress"]}}}}`)
-	var status response.ClusterStatus
-	parseInto(t, s.must(200, "GET", edge1+"/status", "").body, &status)
-	diff(t, "pending", &response.PendingChanges{ConfirmedRevision: confirmed, Objects: []response.PendingObject{
-		{ObjectRef: response.ObjectRef{Kind: "NetworkPolicy", Namespace: "shop", Name: "s"}, Effect: intent.Created},
-	}}, status.Pending)
-}
-
-// TestReplicas checks that one istiod does not speak for another.
-func TestReplicas(t *testing.T) {
-	s := start(t)
-	s.fleet()
-	state := func() []string {
-		return []string{describeState(s.must(200, "GET", edge1+"/status", "").decoded(t).(map[string]any)), s.states(inboundPath)["acme/edge-1"]}
-	}
-	first := s.connect("edge-1", "sotw")
-	s.confirmAll(first, "edge-1")
-	second := s.tracker.Connect(intent.ClusterPath("acme", "edge-1"), response.Peer{Address: "192.0.2.51:1234", Protocol: "sotw"})
-	const behind = "Pending the istiod at 192.0.2.51:1234 is behind the others"
-	diff(t, "a replica that has nothing", []string{behind, "Sent"}, state())
-	s.confirmAll(second, "edge-1")
-	diff(t, "both have everything", []string{"InSync ", "InSync"}, state())
-
-	// The second one keeps an object for make before break.
-	const typeName = "networking.istio.io/ServiceEntry"
-	second.Sent(typeName, "with a removed host", s.store.Set().Revision()+1)
-	second.Acknowledged(typeName, "with a removed host")
-	diff(t, "a replica with a surplus object", []string{behind, "Pending"}, state())
-	second.Close()
-	diff(t, "without it", []string{"InSync ", "InSync"}, state())
-}
-
-// TestDeletionOfSecondClient checks that a revocation does not wait for an offline cluster whose objects stay the same.
-func TestDeletionOfSecondClient(t *testing.T) {
-	const second = inboundPath + "/clients/kiosk"
-	s := start(t)
-	s.fleet()
-	s.must(201, "PUT", second, `{"metadata":{"name":"kiosk"},"spec":{"app":"web","appLabel":"app=kiosk","namespaces":[],"cidrs":[],"serviceAccount":"kiosk"}}`)
-	s.visit("edge-1", "edge-2")
-	s.must(204, "DELETE", second, "")
-	diff(t, "in force", map[string]string{"acme/edge-1": "Disconnected AuthorizationPolicy"}, s.inForce(second))
 }

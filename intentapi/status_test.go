@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -409,149 +408,19 @@ func (s *server) agentReports(report intent.AgentReport) {
 	}
 }
 
-// TestClusterStates brings a cluster into each state, and checks that the status of the cluster,
-// the status of the fleet, its event stream and its metrics agree, and checks an intent's status.
-func TestClusterStates(t *testing.T) {
-	const (
-		awaited    = "the agent has not reported on istiod yet"
-		noIstiod   = "no istiod is connected to the agent"
-		unreported = "some objects are delivered in the bundle, and no installer has reported"
-		policy     = `{"metadata":{"name":"s"},"spec":{"clusters":{"clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]},
-			"resource":{"apiVersion":"networking.k8s.io/v1","kind":"NetworkPolicy","metadata":{"name":"s"},"spec":{"podSelector":{},"policyTypes":["Ingress"]}}}}`
-	)
-	used := intent.AgentReport{Istiods: []intent.Istiod{{Name: "i"}}, Objects: 40, Used: 40}
-	agent := func(s *server) *clusters.Connection {
-		c := s.connect("edge-1", clusters.AgentProtocol)
-		s.acknowledgeAll(c, "edge-1")
-		return c
-	}
-	reporting := func(report intent.AgentReport) func(*server) {
-		return func(s *server) {
-			agent(s)
-			s.agentReports(report)
-		}
-	}
-	changed := func(s *server) {
-		c := agent(s)
-		s.agentReports(used)
-		s.must(200, "PUT", inboundPath, strings.Replace(inboundBody, "8080", "8081", 1))
-		s.acknowledgeAll(c, "edge-1")
-	}
-	withoutGateway := func(s *server) { // the client on edge-1 can't reach its service
-		s.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-3"}}`)
-		s.must(200, "PUT", groupPath+"?confirm=true", `{"metadata":{"name":"production"},"spec":{"namespace":"shop","placements":[
-			{"app":"basket","clusters":[{"clusterProvider":"acme","cluster":"edge-3"}]},
-			{"app":"web","clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]}],"serviceAccounts":{"web":"web"}}}`)
-	}
-	for name, test := range map[string]struct {
-		prepare         func(*server)
-		later           time.Duration
-		cluster, intent string // the state of the cluster with the beginning of its message, and that of the intent
-	}{
-		"an istiod":                       {func(s *server) { s.acknowledgeAll(s.connect("edge-1", "sotw"), "edge-1") }, time.Hour, "InSync ", "InSync"},
-		"an agent that reads back":        {reporting(used), time.Hour, "InSync ", "InSync"},
-		"an agent that does not":          {reporting(intent.AgentReport{Objects: 40}), time.Hour, "InSync ", "InSync"},
-		"an agent without an istiod":      {reporting(intent.AgentReport{AckError: noIstiod}), 0, "Unverified " + noIstiod, "Unverified"},
-		"a read-back that fails":          {reporting(intent.AgentReport{ReadError: "no token"}), 0, "Unverified the agent can't read istiod's configuration: no token", "Unverified"},
-		"an agent about to report":        {func(s *server) { agent(s) }, 0, "Pending " + awaited, "Sent"},
-		"an agent that never reports":     {func(s *server) { agent(s) }, time.Hour, "Unverified the cluster's agent has never reported", "Unverified"},
-		"a change about to be reported":   {changed, 0, "Pending " + awaited, "Sent"},
-		"a change that is not reported":   {changed, time.Hour, "Unverified the cluster's agent has not reported on istiod since", "Unverified"},
-		"an agent that stopped reporting": {reporting(used), 3 * time.Hour, "Unverified the cluster's agent has not reported on istiod since", "Unverified"},
-		"more unused objects than named":  {reporting(intent.AgentReport{Istiods: used.Istiods, Objects: 40, Used: 1}), 0, "Rejected istiod does not use 39 of 40 objects", "Unverified"},
-		"an agent that reconnects at a later revision, and reports": {func(s *server) {
-			c := agent(s)
-			s.agentReports(used)
-			c.Close()
-			s.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-3"}}`)
-			agent(s)
-			s.agentReports(used)
-		}, time.Hour, "InSync ", "InSync"},
-		"a change that is undone before it is reported": {func(s *server) {
-			c := agent(s)
-			s.agentReports(used)
-			for _, body := range []string{strings.Replace(inboundBody, "8080", "8081", 1), inboundBody} {
-				s.must(200, "PUT", inboundPath, body)
-				s.acknowledgeAll(c, "edge-1")
-			}
-		}, 0, "Pending " + awaited, "Sent"},
-		"a change that is undone before it is answered": {func(s *server) {
-			c := agent(s)
-			s.agentReports(used)
-			c.Sent(resource.Types[resource.AuthorizationPolicy].GroupKind(), "undone", s.store.Set().Revision())
-		}, 0, "Pending " + awaited, "InSync"},
-		"an agent that has returned, and was sent nothing yet": {func(s *server) {
-			c := agent(s)
-			s.agentReports(used)
-			c.Close()
-			s.connect("edge-1", clusters.AgentProtocol)
-		}, 0, "Pending " + awaited, "InSync"},
-		"an agent that left without an istiod": {func(s *server) {
-			c := agent(s)
-			s.agentReports(intent.AgentReport{AckError: noIstiod})
-			c.Close()
-		}, 0, "Disconnected ", "Unverified"},
-		"an istiod that has replaced an agent": {func(s *server) {
-			s.agentReports(intent.AgentReport{AckError: noIstiod})
-			s.acknowledgeAll(s.connect("edge-1", "sotw"), "edge-1")
-		}, 0, "InSync ", "InSync"},
-		"an object that needs an installer": {func(s *server) {
-			s.must(201, "POST", tgPath+"/istio-resources", policy)
-			s.acknowledgeAll(s.connect("edge-1", "sotw"), "edge-1")
-		}, 0, "Unverified " + unreported, "InSync"},
-		"an istiod of a cluster that takes only bundles": {func(s *server) {
-			s.must(200, "PUT", edge1, `{"metadata":{"name":"edge-1"},"spec":{"network":"n1","delivery":"bundle","gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.1"]}]}}`)
-			s.acknowledgeAll(s.connect("edge-1", "sotw"), "edge-1")
-		}, 0, "Unverified " + unreported, "Pending"},
-		"an installer of everything":        {func(s *server) { s.install("") }, 0, "InSync ", "InSync"},
-		"an installer that needs an istiod": {func(s *server) { s.install("?channel=bundle-only") }, 0, "NeverSeen ", "Pending"},
-		"a generation problem": {func(s *server) {
-			withoutGateway(s)
-			s.acknowledgeAll(s.connect("edge-1", "sotw"), "edge-1")
-		}, 0, "Incomplete it has 1 generation problem", "Incomplete"},
-		"a generation problem and no istiod": {func(s *server) {
-			withoutGateway(s)
-			reporting(intent.AgentReport{AckError: noIstiod})(s)
-		}, 0, "Unverified " + noIstiod + "; it has 1 generation problem", "Incomplete"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			var later atomic.Int64
-			s := start(t, func(c *intentapi.Config, _ *raftstore.Config) {
-				c.Now = func() time.Time { return time.Now().Add(time.Duration(later.Load())) }
-			})
-			s.fleet()
-			test.prepare(s)
-			later.Store(int64(test.later))
-			got := describeState(s.must(200, "GET", edge1+"/status", "").decoded(t).(map[string]any))
-			if !strings.HasPrefix(got, test.cluster) {
-				t.Fatalf("the cluster is %q, want %q", got, test.cluster)
-			}
-			diff(t, "the intent", test.intent, s.states(inboundPath)["acme/edge-1"])
-			fleet := s.attention()
-			if _, isNamed := fleet["acme/edge-1"]; !isNamed {
-				fleet["acme/edge-1"] = "InSync "
-			}
-			diff(t, "the fleet", got, fleet["acme/edge-1"])
-			(&fleetWatcher{t: t, events: s.stream(t.Context(), "/v2/status/watch")}).until(fleet)
-			counts, metrics := map[string]int{}, s.must(200, "GET", "/metrics", "").body
-			for _, described := range fleet {
-				counts[strings.Fields(described)[0]]++
-			}
-			for state, count := range counts {
-				if line := fmt.Sprintf("meshwright_fleet_cluster_states{state=%q} %d\n", state, count); !strings.Contains(metrics, line) {
-					t.Errorf("the metrics lack %s", line)
-				}
-			}
-		})
-	}
-}
-
-// install reports as the installer of edge-1 that it has applied the bundle of a query.
-func (s *server) install(query string) {
-	s.t.Helper()
-	bundle := s.must(200, "GET", edge1+"/bundle"+query, "")
-	s.must(204, "POST", edge1+"/reports", `{"revision":`+bundle.header.Get("Meshwright-Revision")+`,"hash":`+bundle.header.Get("ETag")+`}`)
+// TestClusterStateOnAllRoutes checks that the status of a cluster, the status of the fleet, its event stream
+// and its metrics agree. Package delivery tests the other states.
+func TestClusterStateOnAllRoutes(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	s.acknowledgeAll(s.connect("edge-1", clusters.AgentProtocol), "edge-1")
+	s.agentReports(intent.AgentReport{AckError: "no istiod"})
+	want := map[string]string{"acme/edge-1": "Unverified no istiod", "acme/edge-2": "NeverSeen "}
+	diff(t, "the cluster", want["acme/edge-1"], describeState(s.must(200, "GET", edge1+"/status", "").decoded(t).(map[string]any)))
+	diff(t, "the intent", "Unverified", s.states(inboundPath)["acme/edge-1"])
+	diff(t, "the fleet", want, s.attention())
+	(&fleetWatcher{t: t, events: s.stream(t.Context(), "/v2/status/watch")}).until(want)
+	diff(t, "the metric", true, strings.Contains(s.must(200, "GET", "/metrics", "").body, `meshwright_fleet_cluster_states{state="Unverified"} 1`))
 }
 
 // TestWorstClustersFirst checks that clusters that are only away do not push others off the page.
@@ -560,17 +429,6 @@ func TestWorstClustersFirst(t *testing.T) {
 	s.fleet()
 	s.connect("edge-2", "sotw")
 	diff(t, "the page", map[string]string{"acme/edge-2": "Pending "}, s.attention())
-}
-
-// TestTypeStateBehindAgent checks that a lagging type is no evidence for the others.
-func TestTypeStateBehindAgent(t *testing.T) {
-	s := start(t)
-	s.fleet()
-	s.acknowledgeAll(s.connect("edge-1", clusters.AgentProtocol), "edge-1")
-	s.must(200, "PUT", inboundPath, strings.Replace(inboundBody, "8080", "8081", 1))
-	if status := s.must(200, "GET", edge1+"/status", "").body; strings.Contains(status, `"InSync"`) {
-		t.Errorf("a type is in sync, and the agent has never reported: %s", status)
-	}
 }
 
 // TestStatusWithoutMesh checks that objects which are delivered only in bundles never

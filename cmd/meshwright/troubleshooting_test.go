@@ -40,9 +40,9 @@ var symptoms = []symptom{
 	{section: "A cluster is `Unverified`", row: "the agent serves only some of the istiods", provokedBy: "test TestReplicasBehindAgent"},
 	{section: "A cluster is `Unverified`", row: "`--istiod` leads to only some of the istiods", provokedBy: "test TestReplicasBehindAgent"},
 	{section: "A cluster is `Unverified`", row: "istiod has surplus objects", provokedBy: "test TestReplicasBehindAgent"},
-	{section: "A cluster is `Unverified`", row: "the cluster's agent has never reported, or not since a time", provokedBy: "intentapi TestClusterStates"},
+	{section: "A cluster is `Unverified`", row: "the cluster's agent has never reported, or not since a time", provokedBy: "clusters/delivery TestClusterStates"},
 	{section: "A cluster is `Unverified`", row: "the agent only relays", provokedBy: "test/kubernetes TestAgent"},
-	{section: "A cluster is `Unverified`", row: "no installer has reported", provokedBy: "intentapi TestClusterStates"},
+	{section: "A cluster is `Unverified`", row: "no installer has reported", provokedBy: "clusters/delivery TestClusterStates"},
 
 	{section: "A cluster is `Misconfigured`", provokedBy: "test/pods TestPods"},
 

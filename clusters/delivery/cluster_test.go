@@ -1,0 +1,182 @@
+package delivery
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/clusters"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/snapshot/bundle"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// TestClusterStates brings a cluster into each state, and checks that the status of the cluster,
+// the status of the fleet, and its metrics agree, and checks an intent's status.
+func TestClusterStates(t *testing.T) {
+	const (
+		awaited    = "the agent has not reported on istiod yet"
+		noIstiod   = "no istiod is connected to the agent"
+		unreported = "some objects are delivered in the bundle, and no installer has reported"
+	)
+	used := intent.AgentReport{Istiods: []intent.Istiod{{Name: "i"}}, Objects: 40, Used: 40}
+	agent := func(r *rig) *clusters.Connection {
+		c := r.connect(c0, clusters.AgentProtocol)
+		r.acknowledgeAll(c, c0)
+		return c
+	}
+	reporting := func(report intent.AgentReport) func(*rig) {
+		return func(r *rig) {
+			agent(r)
+			r.agentReports(report)
+		}
+	}
+	changed := func(r *rig) {
+		c := agent(r)
+		r.agentReports(used)
+		r.setPort(8081)
+		r.acknowledgeAll(c, c0)
+	}
+	withoutGateway := func(r *rig) { // the client on c0 can't reach its service
+		r.put(fleettest.ClusterPath(2), &intent.ClusterSpec{})
+		r.put(fleettest.GroupPath(0), fleettest.GroupSpec("shop", 2, 0))
+	}
+	for name, test := range map[string]struct {
+		prepare         func(*rig)
+		later           time.Duration
+		cluster, intent string // the state of the cluster with the beginning of its message, and that of the intent
+	}{
+		"an istiod":                       {func(r *rig) { r.acknowledgeAll(r.connect(c0, "sotw"), c0) }, time.Hour, "InSync ", "InSync"},
+		"an agent that reads back":        {reporting(used), time.Hour, "InSync ", "InSync"},
+		"an agent that does not":          {reporting(intent.AgentReport{Objects: 40}), time.Hour, "InSync ", "InSync"},
+		"an agent without an istiod":      {reporting(intent.AgentReport{AckError: noIstiod}), 0, "Unverified " + noIstiod, "Unverified"},
+		"a read-back that fails":          {reporting(intent.AgentReport{ReadError: "no token"}), 0, "Unverified the agent can't read istiod's configuration: no token", "Unverified"},
+		"an agent about to report":        {func(r *rig) { agent(r) }, 0, "Pending " + awaited, "Sent"},
+		"an agent that never reports":     {func(r *rig) { agent(r) }, time.Hour, "Unverified the cluster's agent has never reported", "Unverified"},
+		"a change about to be reported":   {changed, 0, "Pending " + awaited, "Sent"},
+		"a change that is not reported":   {changed, time.Hour, "Unverified the cluster's agent has not reported on istiod since", "Unverified"},
+		"an agent that stopped reporting": {reporting(used), 3 * time.Hour, "Unverified the cluster's agent has not reported on istiod since", "Unverified"},
+		"more unused objects than named":  {reporting(intent.AgentReport{Istiods: used.Istiods, Objects: 40, Used: 1}), 0, "Rejected istiod does not use 39 of 40 objects", "Unverified"},
+		"an agent that reconnects at a later revision, and reports": {func(r *rig) {
+			c := agent(r)
+			r.agentReports(used)
+			c.Close()
+			r.put(fleettest.ClusterPath(2), &intent.ClusterSpec{})
+			agent(r)
+			r.agentReports(used)
+		}, time.Hour, "InSync ", "InSync"},
+		"a change that is undone before it is reported": {func(r *rig) {
+			c := agent(r)
+			r.agentReports(used)
+			for _, port := range []int{8081, 8080} {
+				r.setPort(port)
+				r.acknowledgeAll(c, c0)
+			}
+		}, 0, "Pending " + awaited, "Sent"},
+		"a change that is undone before it is answered": {func(r *rig) {
+			c := agent(r)
+			r.agentReports(used)
+			c.Sent(resource.Types[resource.AuthorizationPolicy].GroupKind(), "undone", r.Set().Revision())
+		}, 0, "Pending " + awaited, "InSync"},
+		"an agent that has returned, and was sent nothing yet": {func(r *rig) {
+			c := agent(r)
+			r.agentReports(used)
+			c.Close()
+			r.connect(c0, clusters.AgentProtocol)
+		}, 0, "Pending " + awaited, "InSync"},
+		"an agent that left without an istiod": {func(r *rig) {
+			c := agent(r)
+			r.agentReports(intent.AgentReport{AckError: noIstiod})
+			c.Close()
+		}, 0, "Disconnected ", "Unverified"},
+		"an istiod that has replaced an agent": {func(r *rig) {
+			r.agentReports(intent.AgentReport{AckError: noIstiod})
+			r.acknowledgeAll(r.connect(c0, "sotw"), c0)
+		}, 0, "InSync ", "InSync"},
+		"an object that needs an installer": {func(r *rig) {
+			r.putNetworkPolicy()
+			r.acknowledgeAll(r.connect(c0, "sotw"), c0)
+		}, 0, "Unverified " + unreported, "InSync"},
+		"an istiod of a cluster that takes only bundles": {func(r *rig) {
+			spec := fleettest.ClusterSpec(0)
+			spec.Delivery = intent.DeliverBundle
+			r.put(c0, spec)
+			r.acknowledgeAll(r.connect(c0, "sotw"), c0)
+		}, 0, "Unverified " + unreported, "Pending"},
+		"an installer of everything":        {func(r *rig) { r.install("") }, 0, "InSync ", "InSync"},
+		"an installer that needs an istiod": {func(r *rig) { r.install(bundle.WithoutXDS) }, 0, "NeverSeen ", "Pending"},
+		"a generation problem": {func(r *rig) {
+			withoutGateway(r)
+			r.acknowledgeAll(r.connect(c0, "sotw"), c0)
+		}, 0, "Incomplete it has 1 generation problem", "Incomplete"},
+		"a generation problem and no istiod": {func(r *rig) {
+			withoutGateway(r)
+			reporting(intent.AgentReport{AckError: noIstiod})(r)
+		}, 0, "Unverified " + noIstiod + "; it has 1 generation problem", "Incomplete"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r := newRig(t)
+			test.prepare(r)
+			r.later = test.later
+			got := r.clusterState()
+			if !strings.HasPrefix(got, test.cluster) {
+				t.Fatalf("the cluster is %q, want %q", got, test.cluster)
+			}
+			expect(t, "the intent", test.intent, r.states(inboundPath)["edge/c0"])
+			expect(t, "the fleet", got, r.stateInFleet())
+			counts := map[string]float64{}
+			r.observer.VisitFleet(t.Context(), r.Set(), func(_ *intent.Object, c *response.ClusterStatus, _ int) { counts[string(c.State)]++ })
+			expect(t, "the metric", counts, r.stateMetric())
+		})
+	}
+}
+
+// TestTypeStateBehindAgent checks that a lagging type is no evidence for the others.
+func TestTypeStateBehindAgent(t *testing.T) {
+	r := newRig(t)
+	r.acknowledgeAll(r.connect(c0, clusters.AgentProtocol), c0)
+	r.setPort(8081)
+	if status, _ := json.Marshal(r.status()); strings.Contains(string(status), `"InSync"`) {
+		t.Errorf("a type is in sync, and the agent has never reported: %s", status)
+	}
+}
+
+// TestConfirmedByBothChannels checks that an installer without news does not make a cluster look older than it is.
+func TestConfirmedByBothChannels(t *testing.T) {
+	r := newRig(t)
+	r.install(bundle.WithoutXDS)
+	r.MustApply(t, fleettest.RemoveOp(accessPath))
+	r.visit(c0)
+	confirmed := r.Set().Revision()
+	r.putNetworkPolicy()
+	expect(t, "pending", &response.PendingChanges{ConfirmedRevision: confirmed, Objects: []response.PendingObject{
+		{ObjectRef: response.ObjectRef{Kind: "NetworkPolicy", Namespace: "shop", Name: "s"}, Effect: intent.Created},
+	}}, r.status().Pending)
+}
+
+// TestReplicas checks that one istiod does not speak for another.
+func TestReplicas(t *testing.T) {
+	r := newRig(t)
+	state := func() []string {
+		return []string{r.clusterState(), r.states(inboundPath)["edge/c0"]}
+	}
+	first := r.connect(c0, "sotw")
+	r.confirmAll(first, c0)
+	second := r.tracker.Connect(c0, response.Peer{Address: "192.0.2.51:1234", Protocol: "sotw"})
+	const behind = "Pending the istiod at 192.0.2.51:1234 is behind the others"
+	expect(t, "a replica that has nothing", []string{behind, "Sent"}, state())
+	r.confirmAll(second, c0)
+	expect(t, "both have everything", []string{"InSync ", "InSync"}, state())
+
+	// The second one keeps an object for make before break.
+	const typeName = "networking.istio.io/ServiceEntry"
+	second.Sent(typeName, "with a removed host", r.Set().Revision()+1)
+	second.Acknowledged(typeName, "with a removed host")
+	expect(t, "a replica with a surplus object", []string{behind, "Pending"}, state())
+	second.Close()
+	expect(t, "without it", []string{"InSync ", "InSync"}, state())
+}

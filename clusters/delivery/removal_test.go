@@ -1,0 +1,101 @@
+package delivery
+
+import (
+	"testing"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/clusters"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/snapshot/bundle"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// TestDeletionBehindAgent checks that only a good report of the agent ends a deletion.
+func TestDeletionBehindAgent(t *testing.T) {
+	r := newRig(t)
+	good := intent.AgentReport{Istiods: []intent.Istiod{{Name: "i"}}, Objects: 9, Used: 9}
+	agent := r.connect(c0, clusters.AgentProtocol)
+	r.acknowledgeAll(agent, c0)
+	r.agentReports(good)
+	r.MustApply(t, fleettest.RemoveOp(accessPath))
+	state := func() string { return r.states(accessPath)["edge/c0"] }
+	expect(t, "before it is sent", "Pending", state())
+
+	snap := r.build(c0)
+	policies := r.deliveries(accessPath)[0].StillInForce
+	const typeName = "security.istio.io/AuthorizationPolicy"
+	version := snap.XDSResources(resource.AuthorizationPolicy).Version()
+	agent.Sent(typeName, version, snap.Revision)
+	agent.Rejected(typeName, version, "it is held back")
+	expect(t, "while it is held back", "Rejected", state())
+	r.acknowledgeAll(agent, c0)
+	expect(t, "before the report", "Sent", state())
+	r.agentReports(intent.AgentReport{AckError: "no istiod"})
+	expect(t, "without an istiod", "Unverified", state())
+	r.agentReports(good)
+	expect(t, "after a good report", map[string]string{}, r.states(accessPath))
+	r.agentReports(intent.AgentReport{AckError: "no istiod"})
+	expect(t, "after the loss of istiod", map[string]string{}, r.states(accessPath))
+
+	stale := good
+	stale.Surplus, stale.SurplusObjects = 1, []intent.FailedObject{{Kind: policies[0].Kind, Namespace: policies[0].Namespace, Name: policies[0].Name, Message: "a copy"}}
+	r.agentReports(stale)
+	expect(t, "with a stale copy", map[string]string{"edge/c0": "Unverified AuthorizationPolicy"}, r.inForce(accessPath))
+	expect(t, "the cluster", "Unverified istiod has 1 surplus object", r.stateInFleet())
+}
+
+// TestUndoneGrant grants and revokes access before the cluster has answered. Its last acknowledgment is
+// then of the current version, and proves nothing.
+func TestUndoneGrant(t *testing.T) {
+	path := clientPath + "/access-points/write"
+	for _, protocol := range []string{"sotw", clusters.AgentProtocol} {
+		t.Run(protocol, func(t *testing.T) {
+			r := newRig(t)
+			c := r.connect(c0, protocol)
+			confirm := func() {
+				if r.acknowledgeAll(c, c0); protocol == clusters.AgentProtocol {
+					r.agentReports(intent.AgentReport{})
+				}
+			}
+			send := func() {
+				snap := r.build(c0)
+				c.Sent("security.istio.io/AuthorizationPolicy", snap.XDSResources(resource.AuthorizationPolicy).Version(), snap.Revision)
+			}
+			confirm()
+			r.put(path, fleettest.AccessPointSpec("PUT"))
+			send()
+			r.MustApply(t, fleettest.RemoveOp(path))
+			if protocol != clusters.AgentProtocol { // an agent gets nothing before it has answered
+				send()
+			}
+			expect(t, "without an answer", "Sent", r.states(path)["edge/c0"])
+			confirm()
+			expect(t, "with one", "", r.states(path)["edge/c0"])
+		})
+	}
+}
+
+// TestDeletionInBundle checks that the installer has to confirm the objects that it has applied.
+func TestDeletionInBundle(t *testing.T) {
+	r := newRig(t)
+	raw := r.putNetworkPolicy()
+	istiod := r.connect(c0, "sotw")
+	r.install(bundle.WithoutXDS)
+	r.MustApply(t, fleettest.RemoveOp(raw))
+	r.confirmAll(istiod, c0)
+	expect(t, "after xDS alone", map[string]string{"edge/c0": "Pending NetworkPolicy"}, r.inForce(raw))
+	r.install(bundle.WithoutXDS)
+	expect(t, "after the installer", map[string]string{}, r.inForce(raw))
+}
+
+// TestDeletionOfSecondClient checks that a revocation does not wait for an offline cluster whose objects stay the same.
+func TestDeletionOfSecondClient(t *testing.T) {
+	second := inboundPath + "/clients/kiosk"
+	r := newRig(t)
+	spec := fleettest.ClientSpec()
+	spec.AppLabel, spec.ServiceAccount = "app=kiosk", "kiosk"
+	r.put(second, spec)
+	r.visit(c0, fleettest.ClusterPath(1))
+	r.MustApply(t, fleettest.RemoveOp(second))
+	expect(t, "in force", map[string]string{"edge/c0": "Disconnected AuthorizationPolicy"}, r.inForce(second))
+}

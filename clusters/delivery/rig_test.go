@@ -1,0 +1,204 @@
+package delivery
+
+import (
+	"encoding/json"
+	"log/slog"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/clusters"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/rules"
+	"github.com/meshwright/meshwright/internal/testing/background"
+	"github.com/meshwright/meshwright/internal/testing/wait"
+	"github.com/meshwright/meshwright/snapshot"
+	"github.com/meshwright/meshwright/snapshot/bundle"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+var (
+	c0          = fleettest.ClusterPath(0)
+	inboundPath = fleettest.InboundPath(0, 0)
+	clientPath  = inboundPath + "/clients/c"
+	accessPath  = clientPath + "/access-points/ap"
+)
+
+// rig observes a service on cluster c0 with a client on c1. Methods that take no cluster are about c0.
+type rig struct {
+	*fleettest.MemoryStore
+	t        *testing.T
+	tracker  *clusters.Tracker
+	observer *Observer
+	later    time.Duration // how far the observer's clock is ahead
+}
+
+func newRig(t *testing.T) *rig {
+	r := &rig{MemoryStore: fleettest.Fleet(t, 2), t: t}
+	config := snapshot.DefaultConfig()
+	config.Source, config.Logger = r, slog.New(slog.DiscardHandler)
+	r.tracker = clusters.NewTracker(clusters.TrackerConfig{Store: r})
+	r.observer = &Observer{Snapshots: snapshot.New(config), Tracker: r.tracker, Now: func() time.Time { return time.Now().Add(r.later) }, BuildTimeout: wait.Limit}
+	background.Run(t, r.observer.Snapshots.Run)
+	return r
+}
+
+func (*rig) Ready() error   { return nil }
+func (*rig) IsLeader() bool { return true }
+
+func expect(t *testing.T, what string, want, got any) {
+	t.Helper()
+	if d := cmp.Diff(want, got); d != "" {
+		t.Errorf("%s (-want +got):\n%s", what, d)
+	}
+}
+
+func (r *rig) put(p intent.Path, spec intent.Spec) { r.MustApply(r.t, fleettest.PutOp(r.t, p, spec)) }
+
+func (r *rig) setPort(port int) {
+	spec := fleettest.InboundSpec(0)
+	spec.Port = port
+	r.put(inboundPath, spec)
+}
+
+// putNetworkPolicy stores an intent whose object only an installer can deliver.
+func (r *rig) putNetworkPolicy() intent.Path {
+	p, spec := fleettest.IstioResourcePath(0, 0), fleettest.IstioResourceSpec("s", 0)
+	spec.Resource.APIVersion, spec.Resource.Kind = "networking.k8s.io/v1", "NetworkPolicy"
+	spec.Resource.Spec = json.RawMessage(`{"podSelector":{},"policyTypes":["Ingress"]}`)
+	r.put(p, spec)
+	return p
+}
+
+func (r *rig) build(cluster intent.Path) *snapshot.Snapshot {
+	return r.observer.Snapshots.Build(r.Set(), cluster)
+}
+
+func (r *rig) connect(cluster intent.Path, protocol string) *clusters.Connection {
+	return r.tracker.Connect(cluster, response.Peer{Address: "192.0.2.50:1234", Protocol: protocol})
+}
+
+// store verifies and stores updates, as a node does.
+func (r *rig) store(updates ...intent.ClusterStatus) {
+	if err := r.Run(rules.Command{Kind: rules.Acknowledge, Acknowledgments: r.observer.Verify(r.Set(), updates...)}); err != nil {
+		r.t.Fatal(err)
+	}
+}
+
+// acknowledgeAll acknowledges the current version of each type.
+func (r *rig) acknowledgeAll(c *clusters.Connection, cluster intent.Path) {
+	snap := r.build(cluster)
+	for _, typ := range resource.XDSTypes {
+		c.Sent(typ.GroupKind(), snap.XDSResources(typ.ID).Version(), snap.Revision)
+		c.Acknowledged(typ.GroupKind(), snap.XDSResources(typ.ID).Version())
+	}
+}
+
+// confirmAll stores that an istiod has exactly the current configuration.
+func (r *rig) confirmAll(c *clusters.Connection, cluster intent.Path) {
+	r.acknowledgeAll(c, cluster)
+	snap := r.build(cluster)
+	c.Confirmed(snap.Summary().XDSHash(), snap.Revision)
+	r.store(r.tracker.TakeAcknowledgments()...)
+}
+
+// visit lets an istiod of each cluster connect, confirm its configuration, and leave.
+func (r *rig) visit(paths ...intent.Path) {
+	for _, cluster := range paths {
+		c := r.connect(cluster, "sotw")
+		r.confirmAll(c, cluster)
+		c.Close()
+	}
+}
+
+// agentReports stores an agent's report about the current configuration.
+func (r *rig) agentReports(report intent.AgentReport) {
+	snap := r.build(c0)
+	r.tracker.RecordReport(c0, snap.Summary().XDSHash(), snap.Revision, &report)
+	r.store(r.tracker.TakeAcknowledgments()...)
+}
+
+// install stores that an installer has applied the current bundle of a channel.
+func (r *rig) install(channel intent.Delivery) {
+	summary := r.build(c0).Summary()
+	hash := summary.Version(func(t *resource.Type) bool { return bundle.IsDeliveredBy(channel, summary, t) })
+	applied := intent.Acknowledgment{Version: hash, Revision: summary.Revision, At: time.Now()}
+	r.store(intent.ClusterStatus{Cluster: c0, Installer: &intent.InstallerStatus{Acknowledgment: applied}})
+}
+
+func (r *rig) status() response.ClusterStatus {
+	return r.observer.Cluster(r.t.Context(), r.Set(), c0, func(...intent.Path) bool { return true })
+}
+
+// clusterState returns the state and the message in the cluster's status.
+func (r *rig) clusterState() string {
+	status := r.status()
+	return string(status.State) + " " + status.Message
+}
+
+// stateInFleet is like clusterState, but reads the fleet's status.
+func (r *rig) stateInFleet() string {
+	for _, c := range r.observer.Fleet(r.t.Context(), r.Set(), 10).NeedsAttention {
+		if c.Cluster == c0.ClusterName() {
+			return string(c.State) + " " + c.Message
+		}
+	}
+	return "InSync "
+}
+
+// stateMetric returns the number of clusters in each state that occurs, according to the collector.
+func (r *rig) stateMetric() map[string]float64 {
+	registry := prometheus.NewRegistry()
+	registry.MustRegister(NewCollector(r.observer, r))
+	families, err := registry.Gather()
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	out := map[string]float64{}
+	for _, family := range families {
+		for _, m := range family.Metric {
+			if family.GetName() == "meshwright_fleet_cluster_states" && m.Gauge.GetValue() > 0 {
+				out[m.Label[0].GetValue()] = m.Gauge.GetValue()
+			}
+		}
+	}
+	return out
+}
+
+// deliveries returns the delivery of a stored or deleted intent to all clusters.
+func (r *rig) deliveries(p intent.Path) []response.IntentDelivery {
+	set := r.Set()
+	var deletedAt intent.Revision
+	if set.Get(p) == nil {
+		deletedAt = set.LastDeletion(p).Revision
+	}
+	out, _, _ := r.observer.Intent(r.t.Context(), set, p, deletedAt, set.Revision(), func(intent.Path) bool { return true })
+	return out
+}
+
+// states returns the state of an intent on each cluster.
+func (r *rig) states(p intent.Path) map[string]string {
+	out := map[string]string{}
+	for _, d := range r.deliveries(p) {
+		out[d.Cluster] = string(d.State)
+	}
+	return out
+}
+
+// inForce is like states, and appends the kinds that are still in force.
+func (r *rig) inForce(p intent.Path) map[string]string {
+	out := r.states(p)
+	for _, d := range r.deliveries(p) {
+		for _, o := range d.StillInForce {
+			if !strings.Contains(out[d.Cluster], o.Kind) {
+				out[d.Cluster] += " " + o.Kind
+			}
+		}
+	}
+	return out
+}
