@@ -37,7 +37,7 @@ func (t *Tracker) updateAcknowledged(cluster intent.Path, typeName string) {
 	// After a restart, the first acknowledgment is often in the store already. A
 	// later change must be stored even if the store has the same version now: an
 	// older change may still be on its way there.
-	if (known == "" || known == oldest.Version) && t.store.Set().ClusterStatus(cluster).Types[typeName].Version == oldest.Version {
+	if (known == "" || known == oldest.Version) && t.store.State().ClusterStatus(cluster).Types[typeName].Version == oldest.Version {
 		return
 	}
 	pending := t.pending[cluster]
@@ -67,7 +67,7 @@ func (t *Tracker) updateConfirmed(cluster intent.Path) {
 		}
 	}
 	pending := cmp.Or(t.pending[cluster].Snapshot, &intent.Acknowledgment{})
-	if oldest != nil && oldest.Revision > max(pending.Revision, t.store.Set().ConfirmedSnapshot(cluster).Revision) {
+	if oldest != nil && oldest.Revision > max(pending.Revision, t.store.State().AcknowledgedSnapshot(cluster).Revision) {
 		t.addPending(intent.ClusterStatus{Cluster: cluster, Snapshot: new(intent.Acknowledgment(*oldest))})
 	}
 }
@@ -76,11 +76,11 @@ func (t *Tracker) updateConfirmed(cluster intent.Path) {
 // store does not have yet: one update for each cluster, in a fixed order. Each
 // is returned once. A caller that fails to store them must call ReturnAcknowledgments.
 func (t *Tracker) TakeAcknowledgments() []intent.ClusterStatus {
-	set := t.store.Set()
+	st := t.store.State()
 	t.mu.Lock()
-	if set.Len(intent.KindCluster) < len(t.clusters) {
+	if st.Len(intent.KindCluster) < len(t.clusters) {
 		for cluster := range t.clusters {
-			t.dropDeleted(set, cluster)
+			t.dropDeleted(st, cluster)
 		}
 	}
 	pending := t.pending
@@ -88,17 +88,17 @@ func (t *Tracker) TakeAcknowledgments() []intent.ClusterStatus {
 	t.mu.Unlock() // every push needs it, and the rest takes long for a large fleet
 	var out, notDue []intent.ClusterStatus
 	for cluster, due := range pending {
-		if set.Get(cluster) == nil {
+		if st.Get(cluster) == nil {
 			continue
 		}
 		later := intent.ClusterStatus{Cluster: cluster}
-		if due.Agent != nil && !isReportDue(set, cluster, *due.Agent, t.now()) {
+		if due.Agent != nil && !isReportDue(st, cluster, *due.Agent, t.now()) {
 			later.Agent, due.Agent = due.Agent, nil
 		}
-		if due.Installer != nil && !IsInstallerReportDue(set, cluster, *due.Installer, t.now()) {
+		if due.Installer != nil && !IsInstallerReportDue(st, cluster, *due.Installer, t.now()) {
 			later.Installer, due.Installer = due.Installer, nil
 		}
-		if due.Facts != nil && due.Facts.Digest == set.Facts(cluster).Digest {
+		if due.Facts != nil && due.Facts.Digest == st.Facts(cluster).Digest {
 			later.Facts, due.Facts = due.Facts, nil
 		}
 		if !due.IsEmpty() {

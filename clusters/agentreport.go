@@ -22,13 +22,13 @@ const (
 const MaxReportAge = 2 * repeatInterval
 
 // isReportDue reports whether it is time to store the report of an agent.
-func isReportDue(set *state.Set, cluster intent.Path, next intent.AgentStatus, now time.Time) bool {
-	last := set.AgentStatus(cluster)
+func isReportDue(st *state.State, cluster intent.Path, next intent.AgentStatus, now time.Time) bool {
+	last := st.AgentStatus(cluster)
 	age := now.Sub(last.At)
 	switch {
 	case last.Report == nil || next.Revision != last.Revision || next.Version != last.Version || !reflect.DeepEqual(withoutDetails(next.Report), withoutDetails(last.Report)):
 		return true
-	case next.Report.HasProxiesInSync() && !last.Report.HasProxiesInSync() && len(set.ActiveRollouts()) > 0:
+	case next.Report.HasProxiesInSync() && !last.Report.HasProxiesInSync() && len(st.ActiveRollouts()) > 0:
 		return true // a rollout may wait for it
 	case next.Report.Digest != last.Report.Digest || !slices.Equal(next.Report.Istiods, last.Report.Istiods) || next.Report.ReadError != last.Report.ReadError:
 		return age >= detailInterval
@@ -66,7 +66,7 @@ func (t *Tracker) RecordReport(cluster intent.Path, hash string, revision intent
 
 // FindReport returns the last report of a cluster's agent if that has a digest.
 func (t *Tracker) FindReport(cluster intent.Path, digest string) (intent.AgentStatus, bool) {
-	for _, a := range []*intent.AgentStatus{t.pendingStatus(cluster).Agent, t.store.Set().ClusterStatus(cluster).Agent} {
+	for _, a := range []*intent.AgentStatus{t.pendingStatus(cluster).Agent, t.store.State().ClusterStatus(cluster).Agent} {
 		if a != nil && a.Report != nil && a.Report.Digest == digest {
 			return *a, true
 		}
@@ -84,7 +84,7 @@ func (t *Tracker) RecordFacts(cluster intent.Path, digest string, facts *intent.
 
 // FindFacts returns the last facts of a cluster if they have a digest, and otherwise nil.
 func (t *Tracker) FindFacts(cluster intent.Path, digest string) *intent.ClusterFacts {
-	for _, a := range []*intent.FactsStatus{new(t.store.Set().Facts(cluster)), t.pendingStatus(cluster).Facts} {
+	for _, a := range []*intent.FactsStatus{new(t.store.State().Facts(cluster)), t.pendingStatus(cluster).Facts} {
 		if a != nil && a.Digest == digest {
 			return a.Facts
 		}

@@ -27,7 +27,7 @@ func TestAgentReports(t *testing.T) {
 			storeAcknowledgments(t, m, taken)
 			stored++
 		}
-		return m.Set().AgentStatus(clusterA).Report
+		return m.State().AgentStatus(clusterA).Report
 	}
 	for i, step := range []struct {
 		proxies, used int

@@ -122,7 +122,7 @@ func (c *Connection) Close() {
 	t.updateConfirmed(c.cluster)
 	if len(history.connections) == 0 {
 		history.since = t.now()
-		t.dropDeleted(t.store.Set(), c.cluster)
+		t.dropDeleted(t.store.State(), c.cluster)
 	}
 }
 

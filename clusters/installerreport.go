@@ -10,8 +10,8 @@ import (
 
 // IsInstallerReportDue reports whether it is time to store a report about a bundle. Another repair of
 // the same objects is a detail: a controller may change them all the time.
-func IsInstallerReportDue(set *state.Set, cluster intent.Path, next intent.InstallerStatus, now time.Time) bool {
-	last := set.InstallerStatus(cluster)
+func IsInstallerReportDue(st *state.State, cluster intent.Path, next intent.InstallerStatus, now time.Time) bool {
+	last := st.InstallerStatus(cluster)
 	isNew := func(r intent.Repair) bool {
 		return !slices.ContainsFunc(last.Repairs, func(old intent.Repair) bool { return old.FailedObject == r.FailedObject })
 	}
@@ -41,7 +41,7 @@ func (t *Tracker) RecordInstallation(cluster intent.Path, report intent.Installe
 
 // FindInstallation returns the last such report of a cluster if that has a digest.
 func (t *Tracker) FindInstallation(cluster intent.Path, digest string) (intent.InstallerStatus, bool) {
-	for _, a := range []*intent.InstallerStatus{t.pendingStatus(cluster).Installer, t.store.Set().ClusterStatus(cluster).Installer} {
+	for _, a := range []*intent.InstallerStatus{t.pendingStatus(cluster).Installer, t.store.State().ClusterStatus(cluster).Installer} {
 		if a != nil && a.Digest == digest {
 			return *a, true
 		}

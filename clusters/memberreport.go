@@ -40,9 +40,9 @@ func (t *Tracker) reportAll() MemberReport {
 		}
 	}
 	t.mu.Unlock() // every push needs it, and the rest takes long for a large fleet
-	set := t.store.Set()
+	st := t.store.State()
 	for _, c := range istiods {
-		stored := set.ClusterStatus(c.cluster).Types
+		stored := st.ClusterStatus(c.cluster).Types
 		t.mu.Lock()
 		if c.isBehind(stored) {
 			status := report[c.cluster]

@@ -11,7 +11,7 @@ import (
 
 // Store provides the current intents. It is called often, by many goroutines at once.
 type Store interface {
-	Set() *state.Set
+	State() *state.State
 }
 
 // Resolver finds the cluster that a connection belongs to by the names that the
@@ -51,16 +51,16 @@ func NewResolver(store Store, defaultCluster string) (*Resolver, error) {
 // certificate for that name. Otherwise the authority decides: the SNI may be the
 // name of a load balancer in front of several nodes. The default cluster comes last.
 func (r *Resolver) Resolve(sni, authority string) (cluster intent.Path, ok bool) {
-	set := r.store.Set()
+	st := r.store.State()
 	for _, name := range []string{sni, authority} {
 		if name == "" {
 			continue
 		}
-		if p := set.ClusterByAuthority(name); p != "" {
+		if p := st.ClusterByAuthority(name); p != "" {
 			return p, true
 		}
 	}
-	if r.defaultCluster != "" && set.Get(r.defaultCluster) != nil {
+	if r.defaultCluster != "" && st.Get(r.defaultCluster) != nil {
 		return r.defaultCluster, true
 	}
 	return "", false

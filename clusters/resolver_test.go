@@ -81,7 +81,7 @@ func FuzzResolve(f *testing.F) {
 		f.Fatal(err)
 	}
 	f.Fuzz(func(t *testing.T, sni, authority string) {
-		if got, ok := r.Resolve(sni, authority); ok != (got != "") || ok && m.Set().Get(got) == nil {
+		if got, ok := r.Resolve(sni, authority); ok != (got != "") || ok && m.State().Get(got) == nil {
 			t.Errorf("Resolve(%q, %q) = %q, %v", sni, authority, got, ok)
 		}
 	})

@@ -10,7 +10,7 @@ import (
 // Status returns the xDS status of a cluster: from this node's connections, and
 // from the acknowledgments of all nodes that are in the store.
 func (t *Tracker) Status(cluster intent.Path) response.XDSStatus {
-	stored := t.store.Set().ClusterStatus(cluster).Types
+	stored := t.store.State().ClusterStatus(cluster).Types
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	out := response.XDSStatus{Connectivity: response.NeverSeen, Connections: []response.ConnectionStatus{}, Types: []response.TypeStatus{}}

@@ -53,9 +53,9 @@ func NewTracker(c TrackerConfig) *Tracker {
 
 // dropDeleted deletes the history of a cluster that was deleted and has no more
 // connections.
-func (t *Tracker) dropDeleted(set *state.Set, cluster intent.Path) {
+func (t *Tracker) dropDeleted(st *state.State, cluster intent.Path) {
 	history := t.clusters[cluster]
-	if history == nil || len(history.connections) > 0 || set.Get(cluster) != nil {
+	if history == nil || len(history.connections) > 0 || st.Get(cluster) != nil {
 		return
 	}
 	delete(t.clusters, cluster)

@@ -23,15 +23,15 @@ func acceptTimeline(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	answer := response.Acceptance{Timeline: r.Set.Timeline().ID, Revision: r.Set.Revision()}
+	answer := response.Acceptance{Timeline: r.State.Timeline().ID, Revision: r.State.Revision()}
 	var warnings []string
 	for batch := range slices.Chunk(clusters, intent.MaxOps) {
 		done, err := r.commitLatest(func() (ops []intent.Op, _ error) {
-			if r.Set.Timeline().ID != answer.Timeline {
+			if r.State.Timeline().ID != answer.Timeline {
 				return nil, problem.New(http.StatusConflict, "the store was restored during the request: check the status of the clusters, and accept them again")
 			}
 			for _, cluster := range batch {
-				ops = append(ops, r.Set.Accept(cluster, r.Now()))
+				ops = append(ops, r.State.Accept(cluster, r.Now()))
 			}
 			return ops, nil
 		})
@@ -40,7 +40,7 @@ func acceptTimeline(r *request) (*rest.Response, error) {
 		}
 		answer.Revision, warnings = done.Revision, done.Warnings
 	}
-	answer.Clusters = r.Set.NameClusters(&answer.ClusterGroups, clusters)
+	answer.Clusters = r.State.NameClusters(&answer.ClusterGroups, clusters)
 	return &rest.Response{Status: http.StatusOK, Body: answer, Revision: answer.Revision, Warnings: warnings}, nil
 }
 
@@ -64,7 +64,7 @@ func (r *request) clustersToAccept() (clusters []intent.Path, err error) {
 		if cluster == "" {
 			return nil, rest.InvalidParameter("cluster", "must list clusters as provider/cluster, separated by commas")
 		}
-		if r.Set.Get(cluster) == nil {
+		if r.State.Get(cluster) == nil {
 			return nil, objectNotFound(cluster)
 		}
 		clusters = append(clusters, cluster)
@@ -72,10 +72,10 @@ func (r *request) clustersToAccept() (clusters []intent.Path, err error) {
 	if len(names) > 0 {
 		return slices.Compact(slices.Sorted(slices.Values(clusters))), nil
 	}
-	for o := range r.Set.List(intent.KindCluster, "") {
-		report := r.Set.AgentStatus(o.Path).Report
-		isHeld := report != nil && report.Hold != nil && report.Hold.Timeline == r.Set.Timeline().ID
-		if r.Set.HasAgent(o.Path) && (isHeld || !onlyHeld) && selector.Matches(labels.Set(o.Metadata.Labels)) {
+	for o := range r.State.List(intent.KindCluster, "") {
+		report := r.State.AgentStatus(o.Path).Report
+		isHeld := report != nil && report.Hold != nil && report.Hold.Timeline == r.State.Timeline().ID
+		if r.State.HasAgent(o.Path) && (isHeld || !onlyHeld) && selector.Matches(labels.Set(o.Metadata.Labels)) {
 			clusters = append(clusters, o.Path)
 		}
 	}

@@ -17,7 +17,7 @@ import (
 func TestAccept(t *testing.T) {
 	s := start(t)
 	s.cluster("plain")
-	line := s.store.Set().Timeline().ID
+	line := s.store.State().Timeline().ID
 	var reports []intent.ClusterStatus
 	for i, held := range []string{line, line, line, line, "earlier", "", ""} {
 		name := fmt.Sprint("shop-", i)
@@ -41,20 +41,20 @@ func TestAccept(t *testing.T) {
 		"labelSelector=half%3D0&held=true": "[shop-0 shop-2]",
 		"labelSelector=half%3D2":           "[]",
 	} {
-		before := s.store.Set()
+		before := s.store.State()
 		s.must(200, "POST", "/v2/accept?"+query, "")
 		var accepted []string
-		for o := range s.store.Set().List(intent.KindCluster, "") {
-			if !s.store.Set().AcceptedAt(o.Path).Equal(before.AcceptedAt(o.Path)) {
+		for o := range s.store.State().List(intent.KindCluster, "") {
+			if !s.store.State().AcceptedAt(o.Path).Equal(before.AcceptedAt(o.Path)) {
 				accepted = append(accepted, o.Path.Name())
 			}
 		}
 		diff(t, query, want, fmt.Sprint(accepted))
 	}
 	got := s.must(200, "POST", "/v2/accept?cluster=acme/shop-0", "").decoded(t)
-	diff(t, "the answer", parse(t, fmt.Sprintf(`{"timeline":%q,"revision":%d,"clusters":["acme/shop-0"]}`, line, s.store.Set().Revision())), got)
+	diff(t, "the answer", parse(t, fmt.Sprintf(`{"timeline":%q,"revision":%d,"clusters":["acme/shop-0"]}`, line, s.store.State().Revision())), got)
 	record := s.must(200, "GET", clustersPath+"/shop-0/agent", "").decoded(t).(map[string]any)
-	at := s.store.Set().AcceptedAt(intent.ClusterPath("acme", "shop-0")).Format(time.RFC3339Nano)
+	at := s.store.State().AcceptedAt(intent.ClusterPath("acme", "shop-0")).Format(time.RFC3339Nano)
 	diff(t, "the record", parse(t, fmt.Sprintf(`{"accepted":{"timeline":%q,"at":%q}}`, line, at)), record["spec"])
 	for _, query := range []string{"", "held=false", "cluster=shop-0", "cluster=acme/shop-0&held=true", "labelSelector=%3D"} {
 		s.must(400, "POST", "/v2/accept?"+query, "")
@@ -67,14 +67,14 @@ func TestBundlePosition(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	const path = clustersPath + "/edge-1/bundle"
-	backup, first := s.backup(), s.store.Set().Timeline().ID
+	backup, first := s.backup(), s.store.State().Timeline().ID
 	known := "?etag=" + strings.Trim(s.must(200, "GET", path, "").header.Get("ETag"), `"`) + "&timeline="
 	s.must(201, "POST", clustersPath, `{"metadata":{"name":"new"}}`)
 	s.must(304, "GET", path+known+first, "")
 	s = start(t)
-	replaced := s.store.Set().Timeline().ID
+	replaced := s.store.State().Timeline().ID
 	s.must(200, "POST", s.restorePath(), backup)
-	second := s.store.Set().Timeline().ID
+	second := s.store.State().Timeline().ID
 	got, err := timeline.ParsePosition(s.must(200, "GET", path+known+first, "").header.Get("Meshwright-Position"))
 	if err != nil || got.Changed == 0 || got.Changed > got.Revision {
 		t.Fatalf("the position is %s, %v", got, err)

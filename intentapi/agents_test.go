@@ -41,14 +41,14 @@ func TestJoinToken(t *testing.T) {
 	}
 	cluster, hash := access.ParseJoinToken(token.Token)
 	diff(t, "the cluster in the token", intent.ClusterPath("acme", "edge-1"), cluster)
-	diff(t, "the token in the store", []intent.JoinToken{{Hash: hash, ExpiresAt: token.ExpiresAt}}, s.store.Set().Agent(cluster).JoinTokens)
-	authority := s.store.Set().Get(intent.AgentAuthorityPath)
+	diff(t, "the token in the store", []intent.JoinToken{{Hash: hash, ExpiresAt: token.ExpiresAt}}, s.store.State().Agent(cluster).JoinTokens)
+	authority := s.store.State().Get(intent.AgentCAPath)
 	s.must(201, "POST", clustersPath+"/edge-1/join-tokens", `{"spec":{"validFor":"168h"}}`)
-	if s.store.Set().Get(intent.AgentAuthorityPath) != authority {
+	if s.store.State().Get(intent.AgentCAPath) != authority {
 		t.Error("the second token has replaced the agent authority")
 	}
 
-	key := authority.Spec.(*intent.AgentAuthoritySpec).PrivateKey
+	key := authority.Spec.(*intent.AgentCASpec).PrivateKey
 	secrets := []string{token.Token, hash, strings.Split(key, "\n")[1]}
 	for what, answer := range map[string]string{
 		"agent":       s.must(200, "GET", agentPath, "").body,
@@ -96,7 +96,7 @@ func TestConcurrentJoinTokens(t *testing.T) {
 		})
 	}
 	requests.Wait()
-	diff(t, "tokens", n, len(s.store.Set().Agent(intent.ClusterPath("acme", "edge-1")).JoinTokens))
+	diff(t, "tokens", n, len(s.store.State().Agent(intent.ClusterPath("acme", "edge-1")).JoinTokens))
 }
 
 // TestAgentDecisions revokes the agents of a cluster twice within a second, by a quarantine and its
@@ -105,7 +105,7 @@ func TestAgentDecisions(t *testing.T) {
 	s := start(t)
 	s.cluster("edge-1")
 	s.must(201, "POST", clustersPath+"/edge-1/join-tokens", `{}`)
-	agent := func() intent.AgentSpec { return s.store.Set().Agent(intent.ClusterPath("acme", "edge-1")) }
+	agent := func() intent.AgentSpec { return s.store.State().Agent(intent.ClusterPath("acme", "edge-1")) }
 	var last time.Time
 	for _, method := range []string{"PUT", "DELETE"} {
 		now := time.Now().Truncate(time.Second)
@@ -119,31 +119,31 @@ func TestAgentDecisions(t *testing.T) {
 	diff(t, "revoked before", last, agent().CertificatesValidFrom)
 }
 
-func newAgentAuthority(t testing.TB) *intent.AgentAuthoritySpec {
-	return accesstest.SpecOf(t, accesstest.NewAgentAuthority(t, time.Now()))
+func newAgentCA(t testing.TB) *intent.AgentCASpec {
+	return accesstest.SpecOf(t, accesstest.NewAgentCA(t, time.Now()))
 }
 
-func agentAuthorityBody(t testing.TB, spec *intent.AgentAuthoritySpec) string {
+func agentCABody(t testing.TB, spec *intent.AgentCASpec) string {
 	t.Helper()
 	return encode(t, map[string]any{"metadata": map[string]any{"name": "agent-authority"}, "spec": spec})
 }
 
-// TestAgentAuthority brings an authority, and replaces it with another one while the
+// TestAgentCA brings an authority, and replaces it with another one while the
 // certificates of the first one still count.
-func TestAgentAuthority(t *testing.T) {
+func TestAgentCA(t *testing.T) {
 	s := start(t)
-	first, second := newAgentAuthority(t), newAgentAuthority(t)
-	answer := s.must(201, "PUT", "/v2/agent-authority", agentAuthorityBody(t, first)).body
+	first, second := newAgentCA(t), newAgentCA(t)
+	answer := s.must(201, "PUT", "/v2/agent-authority", agentCABody(t, first)).body
 	if !strings.Contains(answer, `"privateKey":"sha256:`) {
 		t.Errorf("the answer has no fingerprint: %s", answer)
 	}
-	s.must(422, "PUT", "/v2/agent-authority", agentAuthorityBody(t, &intent.AgentAuthoritySpec{Certificate: first.Certificate, PrivateKey: second.PrivateKey}))
-	both := &intent.AgentAuthoritySpec{Certificate: second.Certificate + first.Certificate, PrivateKey: second.PrivateKey}
-	s.must(200, "PUT", "/v2/agent-authority", agentAuthorityBody(t, both))
-	diff(t, "the keys during the rotation", second.PrivateKey+first.PrivateKey, s.store.Set().Get(intent.AgentAuthorityPath).Spec.(*intent.AgentAuthoritySpec).PrivateKey)
+	s.must(422, "PUT", "/v2/agent-authority", agentCABody(t, &intent.AgentCASpec{Certificate: first.Certificate, PrivateKey: second.PrivateKey}))
+	both := &intent.AgentCASpec{Certificate: second.Certificate + first.Certificate, PrivateKey: second.PrivateKey}
+	s.must(200, "PUT", "/v2/agent-authority", agentCABody(t, both))
+	diff(t, "the keys during the rotation", second.PrivateKey+first.PrivateKey, s.store.State().Get(intent.AgentCAPath).Spec.(*intent.AgentCASpec).PrivateKey)
 	// Later the old certificate goes, by somebody who does not have the key.
 	shown := s.must(200, "GET", "/v2/agent-authority", "").decoded(t).(map[string]any)
 	shown["spec"].(map[string]any)["certificate"] = second.Certificate
 	s.must(200, "PUT", "/v2/agent-authority", encode(t, shown))
-	diff(t, "the authority", second, s.store.Set().Get(intent.AgentAuthorityPath).Spec.(*intent.AgentAuthoritySpec))
+	diff(t, "the authority", second, s.store.State().Get(intent.AgentCAPath).Spec.(*intent.AgentCASpec))
 }

@@ -26,7 +26,7 @@ func getClusterAnalysis(r *request) (*rest.Response, error) {
 // getFleetAnalysis returns the findings of Istio's analyzers on all clusters.
 func getFleetAnalysis(r *request) (*rest.Response, error) {
 	var clusters []intent.Path
-	for o := range r.Set.List(intent.KindCluster, "") {
+	for o := range r.State.List(intent.KindCluster, "") {
 		clusters = append(clusters, o.Path)
 	}
 	return r.analyze(clusters...)
@@ -34,8 +34,8 @@ func getFleetAnalysis(r *request) (*rest.Response, error) {
 
 // analyze lists the findings on some clusters that the caller may see.
 func (r *request) analyze(clusters ...intent.Path) (*rest.Response, error) {
-	out := response.Analysis{Revision: r.Set.Revision(), FindingList: response.FindingList{Findings: []response.Finding{}}}
-	found, leftOut, err := lint.Findings(r.Context, r.Set, clusters, maxAnalyzed)
+	out := response.Analysis{Revision: r.State.Revision(), FindingList: response.FindingList{Findings: []response.Finding{}}}
+	found, leftOut, err := lint.Findings(r.Context, r.State, clusters, maxAnalyzed)
 	if err != nil {
 		return nil, err
 	}
@@ -62,7 +62,7 @@ func (r *request) analyze(clusters ...intent.Path) (*rest.Response, error) {
 		}
 	}
 	for i := range out.Findings {
-		out.Findings[i].Clusters = r.Set.NameClusters(&out.ClusterGroups, slices.Compact(having[i]))
+		out.Findings[i].Clusters = r.State.NameClusters(&out.ClusterGroups, slices.Compact(having[i]))
 	}
 	slices.SortStableFunc(out.Findings, func(a, b response.Finding) int {
 		return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name), cmp.Compare(a.Code, b.Code))

@@ -27,7 +27,7 @@ import (
 // DNSNames knows the external names that the server itself publishes.
 type DNSNames interface {
 	// Status returns the state of those names that the server publishes.
-	Status(ctx context.Context, set *state.Set, names []string) []response.DNSName
+	Status(ctx context.Context, st *state.State, names []string) []response.DNSName
 }
 
 // Config configures the API. The fields are required, except those that may be nil.

@@ -119,10 +119,10 @@ func TestPreviewHidesOtherProjects(t *testing.T) {
 	root.grant("bank", `"namespaces":["shop"]`)
 	root.must(201, "POST", bankGroups, group("production", "shop"))
 	root.must(201, "POST", bankTG[:strings.LastIndexByte(bankTG, '/')], `{"metadata":{"name":"traffic"}}`)
-	inbound := `{"metadata":{"name":"ledger"},"spec":{"app":"ledger","appLabel":"app=basket","serviceName":"ledger","port":8080,"protocol":"HTTP","authorization":"clients"}}`
+	service := `{"metadata":{"name":"ledger"},"spec":{"app":"ledger","appLabel":"app=basket","serviceName":"ledger","port":8080,"protocol":"HTTP","authorization":"clients"}}`
 	touched := func(caller *server) (names []string) {
 		t.Helper()
-		preview := caller.must(200, "PUT", bankInbound+"?dryRun=true", inbound).decoded(t).(map[string]any)
+		preview := caller.must(200, "PUT", bankInbound+"?dryRun=true", service).decoded(t).(map[string]any)
 		for _, c := range preview["clusters"].([]any) {
 			for _, change := range []string{"added", "changed", "removed"} {
 				for _, o := range c.(map[string]any)[change].([]any) {
@@ -152,7 +152,7 @@ func TestInvalidCredential(t *testing.T) {
 	diff(t, "challenge", `Bearer realm="meshwright", error="invalid_token"`, r.header.Get("WWW-Authenticate"))
 	stranger := s.withToken(issuer.Token("stranger"))
 	diff(t, "without a role", issuer.URL+"#stranger may not do this: the role editor of project shop or admin is required",
-		stranger.must(403, "DELETE", inboundPath, "").problem(t).(map[string]any)["detail"])
+		stranger.must(403, "DELETE", servicePath, "").problem(t).(map[string]any)["detail"])
 }
 
 // TestCrossOriginRequest checks that a web page of another site can't write through
@@ -213,7 +213,7 @@ func TestBundleWatchAfterRoleRemoval(t *testing.T) {
 	go func() { held <- installer.do("GET", edge1+"/bundle?watch=true", "", "If-None-Match: "+etag) }()
 	root.waitForHeldRequest()
 	root.must(204, "DELETE", "/v2/role-bindings/installer", "")
-	root.must(200, "PUT", inboundPath, strings.Replace(inboundBody, "8080", "8081", 1))
+	root.must(200, "PUT", servicePath, strings.Replace(serviceBody, "8080", "8081", 1))
 	diff(t, "status", 403, (<-held).status)
 }
 
@@ -337,7 +337,7 @@ func TestOperationsStateRoles(t *testing.T) {
 	diff(t, "for anybody", []string{"/docs", "/healthz", "/openapi.json", "/openapi.yaml", "/readyz", "/schema.json", "/v2/login"}, open)
 }
 
-// status sends a request and returns the status of the response. A refusal must give a
+// status sends a request and returns the status of the response. A rejection must give a
 // reason.
 func (s *server) status(method, path, body string) int {
 	s.t.Helper()
@@ -417,7 +417,7 @@ func startLagging(t *testing.T) (store *faultyStore, passed *atomic.Int64, calle
 func TestWriteAfterRoleRemoval(t *testing.T) {
 	store, _, caller := startLagging(t)
 	root := caller("root")
-	caller("viewer").must(200, "GET", inboundPath, "") // from now on, the node trusts the roles that it knows
+	caller("viewer").must(200, "GET", servicePath, "") // from now on, the node trusts the roles that it knows
 	paths := root.openapi.tree["paths"].(map[string]any)
 	for _, template := range slices.Sorted(maps.Keys(paths)) {
 		operations := paths[template].(map[string]any)
@@ -432,13 +432,13 @@ func TestWriteAfterRoleRemoval(t *testing.T) {
 			binding := "/v2/role-bindings/" + role
 			lost := root.must(200, "GET", binding, "").body
 
-			store.paused.Store(store.Store.Set())
+			store.paused.Store(store.Store.State())
 			if _, err := rules.Commit(t.Context(), store.Store, rules.Command{
 				Kind: rules.Transact, At: time.Now(), Ops: []intent.Op{{Method: intent.Delete, Path: intent.Path(binding)}},
 			}); err != nil {
 				t.Fatal(err)
 			}
-			before := store.Store.Set().Revision()
+			before := store.Store.State().Revision()
 			var headers []string
 			if method == "PATCH" {
 				headers = []string{mergePatchHeader}
@@ -449,7 +449,7 @@ func TestWriteAfterRoleRemoval(t *testing.T) {
 					"If the handler proposes no command, it must call authorizeLatest. If the example is at fault, see writeExample.",
 					method, path, role, r.status, r.body)
 			}
-			diff(t, "revision", before, store.Store.Set().Revision())
+			diff(t, "revision", before, store.Store.State().Revision())
 			store.paused.Store(nil)
 			root.must(201, "PUT", binding, lost)
 		}
@@ -489,14 +489,14 @@ func (s *server) writeExample(operation map[string]any, template, method string)
 		body = "{}" // the example describes a new cluster
 	case strings.HasPrefix(template, "/v2/join-requests/"):
 		request := intent.Path(path[:strings.LastIndex(path, "/")])
-		ops := []intent.Op{s.store.Set().Replace(request, &intent.JoinRequestSpec{ExpiresAt: time.Now().Add(time.Hour)})}
+		ops := []intent.Op{s.store.State().Replace(request, &intent.JoinRequestSpec{ExpiresAt: time.Now().Add(time.Hour)})}
 		if _, err := rules.Commit(s.t.Context(), s.store, rules.Command{Kind: rules.Transact, At: time.Now(), Ops: ops}); err != nil {
 			s.t.Fatal(err)
 		}
 	case template == "/v2/agent-authority":
-		body = agentAuthorityBody(s.t, newAgentAuthority(s.t))
+		body = agentCABody(s.t, newAgentCA(s.t))
 	case template == "/v2/backup":
-		path += "?store=" + s.store.Set().StoreID()
+		path += "?store=" + s.store.State().StoreID()
 		body = s.must(200, "GET", "/v2/backup", "").body
 	}
 	return path, body
@@ -508,8 +508,8 @@ func (s *server) writeExample(operation map[string]any, template, method string)
 func TestReadAfterRoleRemoval(t *testing.T) {
 	store, passed, caller := startLagging(t)
 	root, viewer := caller("root"), caller("viewer")
-	viewer.must(200, "GET", inboundPath, "")
-	store.paused.Store(store.Store.Set())
+	viewer.must(200, "GET", servicePath, "")
+	store.paused.Store(store.Store.State())
 	if _, err := rules.Commit(t.Context(), store.Store, rules.Command{
 		Kind: rules.Transact, At: time.Now(), Ops: []intent.Op{{Method: intent.Delete, Path: "/v2/role-bindings/viewer"}},
 	}); err != nil {
@@ -518,13 +518,13 @@ func TestReadAfterRoleRemoval(t *testing.T) {
 	store.cutOff.Store(true)
 	maxAge := intentapi.DefaultConfig().MaxRoleAge
 	passed.Add(int64(maxAge - time.Second))
-	viewer.must(200, "GET", inboundPath, "")
+	viewer.must(200, "GET", servicePath, "")
 	passed.Add(int64(time.Second))
-	r := viewer.must(503, "GET", inboundPath, "")
+	r := viewer.must(503, "GET", servicePath, "")
 	diff(t, "Retry-After", "5", r.header.Get("Retry-After"))
-	root.must(200, "GET", inboundPath, "")
+	root.must(200, "GET", servicePath, "")
 	viewer.must(200, "GET", "/metrics", "")
 
 	store.cutOff.Store(false)
-	viewer.must(403, "GET", inboundPath, "")
+	viewer.must(403, "GET", servicePath, "")
 }

@@ -20,10 +20,10 @@ import (
 
 // Backups writes and reads backups of the store.
 type Backups interface {
-	// WriteBackup writes a Set of this store as a backup.
-	WriteBackup(context.Context, io.Writer, *state.Set) error
+	// WriteBackup writes a State of this store as a backup.
+	WriteBackup(context.Context, io.Writer, *state.State) error
 	// ReadBackup reads a backup to its end and verifies it.
-	ReadBackup(io.Reader) (*state.Set, error)
+	ReadBackup(io.Reader) (*state.State, error)
 }
 
 // backupType is the media type of a backup.
@@ -36,26 +36,26 @@ func getBackup(r *request) (*rest.Response, error) {
 		return nil, err
 	}
 	if r.Gin.Request.Method != http.MethodHead {
-		_ = r.RecordOutcome(r.Set.Revision(), nil) // for the audit log
-		r.AuditKeys("", keysInBackup(r.Set))
+		_ = r.RecordOutcome(r.State.Revision(), nil) // for the audit log
+		r.AuditKeys("", keysInBackup(r.State))
 	}
 	h := r.Gin.Writer.Header()
-	h.Set("Meshwright-Store", r.Set.StoreID())
-	h.Set("Content-Disposition", fmt.Sprintf(`attachment; filename="meshwright-r%s.backup"`, r.Set.Revision()))
+	h.Set("Meshwright-Store", r.State.StoreID())
+	h.Set("Content-Disposition", fmt.Sprintf(`attachment; filename="meshwright-r%s.backup"`, r.State.Revision()))
 	h.Set("Cache-Control", "no-store")
 	return &rest.Response{Status: http.StatusOK, ContentType: backupType, Stream: func(w http.ResponseWriter) error {
 		defer release()
 		if r.Gin.Request.Method == http.MethodHead {
 			return nil
 		}
-		return r.Backups.WriteBackup(r.Context, w, r.Set)
+		return r.Backups.WriteBackup(r.Context, w, r.State)
 	}}, nil
 }
 
-// keysInBackup identifies the private keys in the backup of a Set. Its history has earlier ones.
-func keysInBackup(set *state.Set) (keys []intent.KeyRef) {
+// keysInBackup identifies the private keys in the backup of a State. Its history has earlier ones.
+func keysInBackup(st *state.State) (keys []intent.KeyRef) {
 	isListed := map[intent.KeyRef]bool{}
-	for record := range set.ForBackup().Records() {
+	for record := range st.ForBackup().Records() {
 		stored := record.Object
 		if record.HistoryEntry != nil {
 			stored = record.HistoryEntry.Before
@@ -79,7 +79,7 @@ func postBackup(r *request) (*rest.Response, error) {
 	if err := r.readOptions(&options); err != nil {
 		return nil, err
 	}
-	switch id := r.Set.StoreID(); r.Gin.Query("store") {
+	switch id := r.State.StoreID(); r.Gin.Query("store") {
 	case id:
 	case "":
 		return nil, rest.InvalidParameter("store", "must be the id of the store that is to be replaced: this store has the id "+id)
@@ -122,7 +122,7 @@ func postBackup(r *request) (*rest.Response, error) {
 
 // readBackup reads the request's body, which may be larger and take longer than that of
 // other requests.
-func (r *request) readBackup() (*state.Set, error) {
+func (r *request) readBackup() (*state.State, error) {
 	control := http.NewResponseController(r.Gin.Writer)
 	body := http.MaxBytesReader(r.Gin.Writer, r.Gin.Request.Body, r.MaxBackup)
 	backup, err := r.Backups.ReadBackup(&deadlineReader{body, control, r.WriteTimeout})

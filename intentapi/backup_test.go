@@ -12,7 +12,7 @@ import (
 )
 
 // restorePath returns the path for the restore of a backup.
-func (s *server) restorePath() string { return "/v2/backup?store=" + s.store.Set().StoreID() }
+func (s *server) restorePath() string { return "/v2/backup?store=" + s.store.State().StoreID() }
 
 // backup downloads a backup, and checks its checksum.
 func (s *server) backup() string {
@@ -22,7 +22,7 @@ func (s *server) backup() string {
 	if want := sha256.Sum256([]byte(content)); sum != string(want[:]) {
 		s.t.Error("the backup does not end with the SHA-256 of its content")
 	}
-	if id := s.store.Set().StoreID(); r.header.Get("Meshwright-Store") != id || id == "" {
+	if id := s.store.State().StoreID(); r.header.Get("Meshwright-Store") != id || id == "" {
 		s.t.Errorf("Meshwright-Store %q, want %q", r.header.Get("Meshwright-Store"), id)
 	}
 	return r.body
@@ -32,7 +32,7 @@ func (s *server) backup() string {
 func (s *server) content() any {
 	s.t.Helper()
 	var out []string
-	for _, path := range []string{clustersPath, groupsPath, groupPath + "/traffic-group-intents", inboundsPath, inboundPath + "/clients", clientPath + "/access-points"} {
+	for _, path := range []string{clustersPath, groupsPath, groupPath + "/traffic-group-intents", servicesPath, servicePath + "/clients", clientPath + "/access-points"} {
 		list, _ := s.do("GET", path, "").decoded(s.t).([]any) // there is no list below a missing parent
 		for _, o := range list {
 			m := o.(map[string]any)["metadata"].(map[string]any)
@@ -56,9 +56,9 @@ func startWithHistoryGap(t *testing.T, backup string) *server {
 func TestRestore(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	backup, content, id := s.backup(), s.content(), s.store.Set().StoreID()
-	whole := s.must(200, "GET", inboundPath, "").body
-	s.must(200, "PUT", inboundPath, strings.Replace(inboundBody, "8080", "9090", 1))
+	backup, content, id := s.backup(), s.content(), s.store.State().StoreID()
+	whole := s.must(200, "GET", servicePath, "").body
+	s.must(200, "PUT", servicePath, strings.Replace(serviceBody, "8080", "9090", 1))
 	s.must(204, "DELETE", clientPath+"?cascade=true", "")
 	s.must(201, "POST", clustersPath, `{"metadata":{"name":"new"}}`)
 	changed := s.content()
@@ -79,7 +79,7 @@ func TestRestore(t *testing.T) {
 	diff(t, "restore", parse(t, want), r.decoded(t))
 	diff(t, "Meshwright-Revision", "11", r.header.Get("Meshwright-Revision"))
 	diff(t, "after a restore", content, s.content())
-	for i, path := range []string{clustersPath + "/new", inboundPath, clientPath, accessPath} {
+	for i, path := range []string{clustersPath + "/new", servicePath, clientPath, accessPath} {
 		e := next(t, events)
 		if !strings.Contains(e.Data, `"path":"`+path+`"`) || (e.ID == "11") != (i == 3) {
 			t.Errorf("event %d is %+v, want one of %s", i, e, path)
@@ -94,8 +94,8 @@ func TestRestore(t *testing.T) {
 
 	// The restore gives the object a new version: a client with an older one must read it
 	// again.
-	s.must(412, "PUT", inboundPath, inboundBody, `If-Match: "8"`)
-	if r := s.must(200, "GET", inboundPath, "", `If-None-Match: "5"`); r.header.Get("ETag") != `"11"` || r.body == whole {
+	s.must(412, "PUT", servicePath, serviceBody, `If-Match: "8"`)
+	if r := s.must(200, "GET", servicePath, "", `If-None-Match: "5"`); r.header.Get("ETag") != `"11"` || r.body == whole {
 		t.Errorf("the inbound is %s at %s", r.body, r.header.Get("ETag"))
 	}
 
@@ -116,7 +116,7 @@ func TestRestoreRefuses(t *testing.T) {
 	s.fleet()
 	backup := s.backup()
 	s.must(204, "DELETE", accessPath, "")
-	before := s.store.Set()
+	before := s.store.State()
 	for at := 0; at < len(backup); at += 7 {
 		flipped := []byte(backup)
 		flipped[at] ^= 0x10
@@ -133,7 +133,7 @@ func TestRestoreRefuses(t *testing.T) {
 	if !strings.Contains(other.body, before.StoreID()) {
 		t.Errorf("the refusal does not name this store: %s", other.body)
 	}
-	if s.store.Set() != before {
+	if s.store.State() != before {
 		t.Error("a refused restore changed the store")
 	}
 	s.must(200, "POST", s.restorePath()+"&confirm=true", backup)
@@ -145,5 +145,5 @@ func TestRestoreRefuses(t *testing.T) {
 func TestBackupHead(t *testing.T) {
 	s := start(t)
 	r := s.raw("HEAD", "/v2/backup", "")
-	diff(t, "HEAD", []string{"200", "", s.store.Set().StoreID()}, []string{fmt.Sprint(r.status), r.body, r.header.Get("Meshwright-Store")})
+	diff(t, "HEAD", []string{"200", "", s.store.State().StoreID()}, []string{fmt.Sprint(r.status), r.body, r.header.Get("Meshwright-Store")})
 }

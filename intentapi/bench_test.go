@@ -66,7 +66,7 @@ func BenchmarkServe(b *testing.B) {
 
 // inMemory returns an API with a store that keeps nothing.
 func inMemory(b testing.TB) *intentapi.API {
-	m := &memory{set: state.NewSet()}
+	m := &memory{state: state.New()}
 	var unused struct { // by writes
 		backups
 		members
@@ -95,14 +95,14 @@ type (
 // memory is a store that applies commands, but keeps nothing.
 type memory struct {
 	rest.Store // for the methods that the benchmark doesn't use
-	set        *state.Set
+	state      *state.State
 }
 
-func (m *memory) Set() *state.Set { return m.set }
-func (m *memory) Ready() error    { return nil }
+func (m *memory) State() *state.State { return m.state }
+func (m *memory) Ready() error        { return nil }
 
 func (m *memory) Propose(_ context.Context, c rules.Command) (rules.Result, error) {
-	next, result, err := rules.Apply(m.set, c)
-	m.set = next
+	next, result, err := rules.Apply(m.state, c)
+	m.state = next
 	return result, err
 }

@@ -30,7 +30,7 @@ type gatedSource struct {
 	onSince  func()
 }
 
-func (g *gatedSource) Set() *state.Set {
+func (g *gatedSource) State() *state.State {
 	g.mu.Lock()
 	isClosed := g.isClosed
 	g.mu.Unlock()
@@ -41,7 +41,7 @@ func (g *gatedSource) Set() *state.Set {
 		case <-g.pass:
 		}
 	}
-	return g.Source.Set()
+	return g.Source.State()
 }
 
 func (g *gatedSource) Since(revision intent.Revision) ([]state.Transaction, bool) {
@@ -115,7 +115,7 @@ func (s *server) checkNotBuilt(rollout string) {
 	want := map[string]string{"acme/edge-1": unknown, "acme/edge-2": unknown}
 	diff(t, "the fleet", want, s.attention())
 	(&fleetWatcher{t: t.(*testing.T), events: s.stream(t.Context(), "/v2/status/watch")}).until(want)
-	for _, path := range []string{groupPath, tgPath, inboundPath, clientPath, accessPath} {
+	for _, path := range []string{groupPath, tgPath, servicePath, clientPath, accessPath} {
 		for _, c := range s.must(200, "GET", path+"/status", "").member(t, "clusters").([]any) {
 			on := c.(map[string]any)
 			diff(t, "the status of "+path, []any{"Pending", "its configuration has not been built yet"}, []any{on["state"], on["message"]})
@@ -139,7 +139,7 @@ func TestNewClustersNotBuilt(t *testing.T) {
 	rollout := s.startCanary()
 	s.acknowledgeAll(s.connect("edge-1", "sotw"), "edge-1")
 	gate.publishRevision(s)
-	if s.snapshots.Revision() != s.store.Set().Revision() || s.snapshots.Summary(intent.ClusterPath("acme", "edge-1")) != nil {
+	if s.snapshots.Revision() != s.store.State().Revision() || s.snapshots.Summary(intent.ClusterPath("acme", "edge-1")) != nil {
 		t.Fatal("the gate has not stopped the cache between the revision and the new clusters")
 	}
 	diff(t, "requests that fail", map[string]int{}, s.walkReadRoutes())
@@ -147,7 +147,7 @@ func TestNewClustersNotBuilt(t *testing.T) {
 
 	gate.open()
 	wait.True(t, "the build", s.snapshots.IsComplete)
-	diff(t, "after the build", map[string]string{"acme/edge-1": "InSync", "acme/edge-2": "Pending"}, s.states(inboundPath))
+	diff(t, "after the build", map[string]string{"acme/edge-1": "InSync", "acme/edge-2": "Pending"}, s.states(servicePath))
 }
 
 // TestRevisionNotBuilt asks for everything when the cache still has the configuration before a
@@ -158,7 +158,7 @@ func TestRevisionNotBuilt(t *testing.T) {
 	s.acknowledgeAll(s.connect("edge-1", "sotw"), "edge-1")
 	wait.True(t, "the cluster to be in sync", func() bool { return s.attention()["acme/edge-1"] == "" })
 	gate.close(s)
-	s.must(200, "PUT", inboundPath, strings.Replace(inboundBody, "8080", "8081", 1))
+	s.must(200, "PUT", servicePath, strings.Replace(serviceBody, "8080", "8081", 1))
 	rollout := s.startCanary()
 	for path, status := range s.walkReadRoutes() {
 		if isBundle := strings.HasSuffix(path, "/bundle") || strings.Contains(path, "/bundles/"); !isBundle || status != http.StatusGatewayTimeout {

@@ -70,7 +70,7 @@ func getBundle(r *request) (*rest.Response, error) {
 	if etag := r.Gin.Query("etag"); etag != "" {
 		known = append(known, `"`+strings.Trim(etag, `"`)+`"`)
 	}
-	if id := r.Gin.Query("timeline"); id != "" && id != r.Set.Timeline().ID {
+	if id := r.Gin.Query("timeline"); id != "" && id != r.State.Timeline().ID {
 		known = nil // the installer has to learn that the new timeline has its objects too
 	}
 	if isEarlier {
@@ -79,7 +79,7 @@ func getBundle(r *request) (*rest.Response, error) {
 		}
 		return r.buildEarlierBundle(p, q, known, revision)
 	}
-	if err := r.requireBuild(r.Set.Revision()); err != nil {
+	if err := r.requireBuild(r.State.Revision()); err != nil {
 		return nil, err
 	}
 	if hold && len(known) > 0 {
@@ -105,7 +105,7 @@ func (r *request) waitForNewBundle(p intent.Path, q bundle.Query, known []string
 	var unchanged *rest.Response
 	for {
 		advanced := r.Snapshots.Advanced()
-		if snap := r.Snapshots.Snapshot(p); snap == nil || snap != last || r.Store.Set().IsQuarantined(p) {
+		if snap := r.Snapshots.Snapshot(p); snap == nil || snap != last || r.Store.State().IsQuarantined(p) {
 			resp, err := r.buildBundle(p, q, known)
 			if err != nil || resp.Status != http.StatusNotModified {
 				return resp, err
@@ -146,8 +146,8 @@ func postBundle(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	done, err := r.updateObject(p, []any{"bundle", p, o}, pipeline.Consent{}, func(set *state.Set, old *intent.Object) (*intent.Object, error) {
-		if old == nil && set.IsDeletedCluster(p) {
+	done, err := r.updateObject(p, []any{"bundle", p, o}, pipeline.Consent{}, func(st *state.State, old *intent.Object) (*intent.Object, error) {
+		if old == nil && st.IsDeletedCluster(p) {
 			// It would come back without its labels, and its installer would delete all objects.
 			return nil, problem.New(http.StatusConflict, fmt.Sprintf(
 				"cluster %s was deleted, and may not register itself again: stop its installer, or have an admin create the cluster again, with its labels", p.ClusterName()))
@@ -171,7 +171,7 @@ func postBundle(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	resp.Warnings = pipeline.IgnoredFieldWarnings(r.Store.Set(), p)
+	resp.Warnings = pipeline.IgnoredFieldWarnings(r.Store.State(), p)
 	if done.Effects[0] == intent.Created {
 		resp.Status, resp.Location = http.StatusCreated, string(p)
 	}
@@ -212,35 +212,35 @@ func (r *request) buildBundle(p intent.Path, q bundle.Query, known []string) (*r
 // deliverableSnapshot returns the current objects of a cluster. A quarantined one has none, and gets an error:
 // an empty bundle would take the policies from its pods.
 func (r *request) deliverableSnapshot(p intent.Path) (*snapshot.Snapshot, error) {
-	set := r.Store.Set()
-	record := set.Get(p)
+	st := r.Store.State()
+	record := st.Get(p)
 	if record == nil {
 		return nil, objectNotFound(p)
 	}
 	if err := r.requireBuild(record.Revision()); err != nil { // that may be the revision of a release
 		return nil, err
 	}
-	snap := r.Delivery.Snapshot(set, p)
+	snap := r.Delivery.Snapshot(st, p)
 	if snap == nil {
 		return nil, objectNotFound(p)
 	}
-	return snap, cmp.Or(set.CheckQuarantine(p), r.Store.Set().CheckQuarantine(p)) // the snapshot may be newer than set
+	return snap, cmp.Or(st.CheckQuarantine(p), r.Store.State().CheckQuarantine(p)) // the snapshot may be newer than set
 }
 
 // bundleResponse returns the requested objects of a snapshot, or a 304.
 func (r *request) bundleResponse(snap *snapshot.Snapshot, q bundle.Query, known []string, revision intent.Revision) (*rest.Response, error) {
-	set := r.Store.Set()                     // after the snapshot, so that it is not the older one
-	if err := r.Authorize(set); err != nil { // the caller may have lost its role while it waited
+	st := r.Store.State()                   // after the snapshot, so that it is not the older one
+	if err := r.Authorize(st); err != nil { // the caller may have lost its role while it waited
 		return nil, err
 	}
-	position := timeline.Position{Timeline: set.Timeline(), Revision: max(revision, snap.Revision), Changed: snap.Revision}
+	position := timeline.Position{Timeline: st.Timeline(), Revision: max(revision, snap.Revision), Changed: snap.Revision}
 	if position.Revision < position.Timeline.Start {
 		return nil, problem.Unavailable(1, "the store was just restored, and the bundle has not been built yet")
 	}
 	if kept := r.Snapshots.Summary(snap.Cluster); kept != nil && kept.View() == snap.Summary().View() && kept.Delivery == snap.Delivery {
 		position.Changed = min(position.Changed, kept.Revision) // a snapshot that was built for this request does not know it
 	}
-	r.Gin.Header("Meshwright-Store", set.StoreID())
+	r.Gin.Header("Meshwright-Store", st.StoreID())
 	r.Gin.Header("Meshwright-Position", position.String())
 	r.Gin.Header("Vary", "Accept")
 	etag := q.ETag(snap)
@@ -262,7 +262,7 @@ func (r *request) bundleResponse(snap *snapshot.Snapshot, q bundle.Query, known 
 	r.AuditKeys(snap.Cluster, keys)
 	if r.SigningKey != nil {
 		sign := func(text []byte) string { return base64.StdEncoding.EncodeToString(ed25519.Sign(r.SigningKey, text)) }
-		signature, shown := sign(raw), max(revision, r.Set.Revision())
+		signature, shown := sign(raw), max(revision, r.State.Revision())
 		r.Gin.Header("Meshwright-Signature", signature)
 		r.Gin.Header("Meshwright-Delivery-Signature", sign(access.DeliveryText(snap.Cluster.ClusterName(), position.String(), shown.String(), signature)))
 	}

@@ -75,7 +75,7 @@ func TestBundleConditions(t *testing.T) {
 	// A change that does not concern the cluster keeps the ETag.
 	s.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-3"}}`)
 	s.must(304, "GET", edge1+"/bundle", "", "If-None-Match: "+etag)
-	s.must(200, "PUT", inboundPath, strings.Replace(inboundBody, "8080", "8081", 1))
+	s.must(200, "PUT", servicePath, strings.Replace(serviceBody, "8080", "8081", 1))
 	after := s.must(200, "GET", edge1+"/bundle", "", "If-None-Match: "+etag)
 	if bytes.Equal([]byte(after.body), []byte(first.body)) {
 		t.Error("the bundle did not change with its intent")
@@ -96,7 +96,7 @@ func TestBundleWatch(t *testing.T) {
 		t.Fatalf("answered without a change: %d", r.status)
 	default:
 	}
-	s.must(200, "PUT", inboundPath, strings.Replace(inboundBody, "8080", "8081", 1))
+	s.must(200, "PUT", servicePath, strings.Replace(serviceBody, "8080", "8081", 1))
 	r := <-held
 	if r.status != 200 || r.header.Get("ETag") == `"`+etag+`"` {
 		t.Errorf("after a change: %d %s", r.status, r.header.Get("ETag"))
@@ -152,7 +152,7 @@ func TestPostBundle(t *testing.T) {
 	s := start(t)
 	s.must(201, "POST", groupsPath, `{"metadata":{"name":"production"},"spec":{"namespace":"shop","placements":[{"app":"basket","selector":{"matchLabels":{"tier":"edge"}}}]}}`)
 	s.must(201, "POST", groupPath+"/traffic-group-intents", `{"metadata":{"name":"traffic"}}`)
-	s.must(201, "POST", inboundsPath, inboundBody)
+	s.must(201, "POST", servicesPath, serviceBody)
 	created := s.must(201, "POST", edge1+"/bundle", `{"metadata":{"labels":{"tier":"edge"}},"spec":{"network":"n1"}}`)
 	diff(t, "Location", edge1, created.header.Get("Location"))
 	if len(kinds(t, created)) == 0 {
@@ -355,9 +355,9 @@ func (s *server) fleetWithoutMesh() string {
 	s.t.Helper()
 	s.must(200, "PUT", edge1, `{"metadata":{"name":"edge-1"},"spec":{"network":"n1","gateways":[
 		{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.1"]},{"name":"ingressgateway","role":"ingress","addresses":["192.0.2.11"]}]}}`)
-	s.must(201, "POST", inboundsPath, `{"metadata":{"name":"clock"},"spec":{"app":"basket","appLabel":"app=clock","serviceName":"clock","port":123,"protocol":"UDP","serviceMesh":"none"}}`)
-	s.must(201, "POST", inboundsPath+"/clock/clients", `{"metadata":{"name":"web"},"spec":{"app":"web","appLabel":"app=web","namespaces":[],"cidrs":["192.0.2.0/24"]}}`)
-	return inboundsPath + "/clock"
+	s.must(201, "POST", servicesPath, `{"metadata":{"name":"clock"},"spec":{"app":"basket","appLabel":"app=clock","serviceName":"clock","port":123,"protocol":"UDP","serviceMesh":"none"}}`)
+	s.must(201, "POST", servicesPath+"/clock/clients", `{"metadata":{"name":"web"},"spec":{"app":"web","appLabel":"app=web","namespaces":[],"cidrs":["192.0.2.0/24"]}}`)
+	return servicesPath + "/clock"
 }
 
 // TestBundleWithoutMesh checks that kinds which istiod does not take are delivered in

@@ -32,22 +32,22 @@ func postReport(r *request) (*rest.Response, error) {
 	if err := r.AuthorizeLatest(); err != nil {
 		return nil, err
 	}
-	set := r.Store.Set()
-	if set.Get(p) == nil {
+	st := r.Store.State()
+	if st.Get(p) == nil {
 		return nil, objectNotFound(p)
 	}
-	if next.Revision > set.Revision() { // another node may have sent the bundle
+	if next.Revision > st.Revision() { // another node may have sent the bundle
 		if err := r.catchUp(); err != nil {
 			return nil, err
 		}
-		if set = r.Set; next.Revision > set.Revision() {
+		if st = r.State; next.Revision > st.Revision() {
 			return nil, problem.New(http.StatusUnprocessableEntity, "the report is about a bundle that was never sent",
 				field.Violation{Field: "/revision", Message: "is later than the store's: give the Meshwright-Revision of the bundle"})
 		}
 	}
-	updates := r.Delivery.Verify(set, intent.ClusterStatus{Cluster: p, Installer: &next})
+	updates := r.Delivery.Verify(st, intent.ClusterStatus{Cluster: p, Installer: &next})
 	done := &rest.Response{Status: http.StatusNoContent}
-	if !clusters.IsInstallerReportDue(set, p, *updates[0].Installer, next.At) {
+	if !clusters.IsInstallerReportDue(st, p, *updates[0].Installer, next.At) {
 		return done, nil
 	}
 	_, err = r.Submit(r.writes, pipeline.Fixed(rules.Command{Kind: rules.Acknowledge, Acknowledgments: updates}), pipeline.Options{})

@@ -31,9 +31,9 @@ func TestReportConfirmsOnlyASentBundle(t *testing.T) {
 	installer.reportBundle(422, edge1, sentBundle{"1000000000000000", old.hash}, "")
 	name := root.must(202, "PUT", canaryPath+serverFirst, canary).header.Get("Location")
 	state := func() response.State {
-		set := s.store.Set()
-		s.delivery.WaitForBuild(t.Context(), set.Revision())
-		return s.delivery.Rollout(t.Context(), set, set.Get(intent.Path(name)))["acme/edge-1"].State
+		st := s.store.State()
+		s.delivery.WaitForBuild(t.Context(), st.Revision())
+		return s.delivery.Rollout(t.Context(), st, st.Get(intent.Path(name)))["acme/edge-1"].State
 	}
 	sent := installer.fetchBundle(edge1)
 	const failure = `{"kind":"Secret","namespace":"bank","name":"never-sent","state":"Failed"}`
@@ -61,9 +61,9 @@ func TestReportConfirmsOnlyASentBundle(t *testing.T) {
 	diff(t, "the state after the honest report", response.StateInSync, state())
 }
 
-// TestReportEndsNoRetentionAndCompletesNoDeletion lets the installer of a caller report a revision whose bundle it
+// TestReportEndsNoDrainingRouteAndCompletesNoDeletion lets the installer of a caller report a revision whose bundle it
 // has not fetched.
-func TestReportEndsNoRetentionAndCompletesNoDeletion(t *testing.T) {
+func TestReportEndsNoDrainingRouteAndCompletesNoDeletion(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	const edge2 = clustersPath + "/edge-2"
 	root, installer := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("installer-elsewhere"))
@@ -73,7 +73,7 @@ func TestReportEndsNoRetentionAndCompletesNoDeletion(t *testing.T) {
 	root.must(204, "DELETE", canaryPath, "")
 	progress := func() []bool {
 		return []bool{
-			strings.Contains(fmt.Sprint(root.must(200, "GET", inboundPath+"/status", "").member(t, "warnings")), "gateways keep the routes"),
+			strings.Contains(fmt.Sprint(root.must(200, "GET", servicePath+"/status", "").member(t, "warnings")), "gateways keep the routes"),
 			strings.Contains(root.inForce(canaryPath)["acme/edge-2"], "VirtualService"),
 		}
 	}

@@ -31,64 +31,64 @@ func getBundleRevisions(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	set, err := r.continuedSet(p)
+	st, err := r.continuedState(p)
 	if err != nil {
 		return nil, err
 	}
-	snap := r.Snapshots.Build(set, p)
+	snap := r.Snapshots.Build(st, p)
 	if snap == nil {
 		return nil, objectNotFound(p)
 	}
 	page := []response.BundleRevision{}
-	since, isBeginning := set.ExactSince(p)
+	since, isBeginning := st.ExactSince(p)
 	for range maxRevisionsPerPage {
-		last := set.LastChange()
+		last := st.LastChange()
 		if last == nil || last.Revision < since || last.Revision == since && !isBeginning || r.Context.Err() != nil {
 			return &rest.Response{Status: http.StatusOK, Body: page}, r.Context.Err()
 		}
 		if len(page) == limit {
 			break
 		}
-		earlier, changes := set.AsOf(last.Revision - 1)
-		before := r.Snapshots.Rebuild(snap, set, earlier, changes)
+		earlier, changes := st.AsOf(last.Revision - 1)
+		before := r.Snapshots.Rebuild(snap, st, earlier, changes)
 		if hash := q.Version(snap); before == nil || q.Version(before) != hash {
 			page = append(page, response.BundleRevision{Revision: last.Revision, At: last.At, Hash: hash, Objects: q.Count(snap)})
 		}
 		if before == nil { // the cluster was registered here
 			return &rest.Response{Status: http.StatusOK, Body: page}, nil
 		}
-		set, snap = earlier, before
+		st, snap = earlier, before
 	}
-	return &rest.Response{Status: http.StatusOK, Body: page, Link: r.nextPageLink(set.Revision().String())}, nil
+	return &rest.Response{Status: http.StatusOK, Body: page, Link: r.nextPageLink(st.Revision().String())}, nil
 }
 
-// continuedSet returns the Set at which a page begins.
-func (r *request) continuedSet(cluster intent.Path) (*state.Set, error) {
+// continuedState returns the State at which a page begins.
+func (r *request) continuedState(cluster intent.Path) (*state.State, error) {
 	token := r.Gin.Query("continue")
 	if token == "" {
-		return r.Set, nil
+		return r.State, nil
 	}
 	text, ok := decodePageToken(token)
 	revision, err := strconv.ParseUint(text, 10, 64)
 	if !ok || err != nil {
 		return nil, invalidPageToken()
 	}
-	return r.earlierSet(cluster, intent.Revision(revision))
+	return r.earlierState(cluster, intent.Revision(revision))
 }
 
 // buildEarlierBundle returns the bundle that a cluster had at a revision, without the private keys that it
 // no longer gets: whoever has the cluster now may not have had it then.
 func (r *request) buildEarlierBundle(p intent.Path, q bundle.Query, known []string, revision intent.Revision) (*rest.Response, error) {
-	set, err := r.earlierSet(p, revision)
+	st, err := r.earlierState(p, revision)
 	if err != nil {
 		return nil, err
 	}
-	snap := r.Snapshots.Build(set, p)
+	snap := r.Snapshots.Build(st, p)
 	if snap == nil {
 		return nil, objectNotFound(p)
 	}
-	q.WithholdOldSecrets(snap, r.Snapshots.Build(r.Store.Set(), p))
-	r.Set = set
+	q.WithholdOldSecrets(snap, r.Snapshots.Build(r.Store.State(), p))
+	r.State = st
 	resp, err := r.bundleResponse(snap, q, known, revision)
 	if err == nil && len(q.Withheld) > 0 {
 		resp.Warnings = []string{"the bundle lacks the Secrets that the cluster no longer gets: " + strconv.Itoa(len(q.Withheld))}

@@ -13,7 +13,7 @@ func TestBundleRevisions(t *testing.T) {
 	bundles := map[string]reply{}
 	changed := []string{}
 	remember := func() {
-		revision := s.store.Set().Revision().String()
+		revision := s.store.State().Revision().String()
 		r := s.must(200, "GET", edge1+"/bundle", "")
 		if last := bundles[""]; last.header == nil || last.header.Get("ETag") != r.header.Get("ETag") {
 			changed = append([]string{revision}, changed...)
@@ -27,11 +27,11 @@ func TestBundleRevisions(t *testing.T) {
 		{"POST", clustersPath, `{"metadata":{"name":"edge-3"}}`},
 		{"POST", "/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups", `{"metadata":{"name":"production"},"spec":{"namespace":"shop","placements":[{"app":"basket","clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]}]}}`},
 		{"POST", groupPath + "/traffic-group-intents", `{"metadata":{"name":"traffic"}}`},
-		{"POST", inboundsPath, inboundBody},
-		{"PUT", inboundPath, strings.Replace(inboundBody, "8080", "8081", 1)},
+		{"POST", servicesPath, serviceBody},
+		{"PUT", servicePath, strings.Replace(serviceBody, "8080", "8081", 1)},
 		{"PUT", clustersPath + "/edge-3", `{"metadata":{"name":"edge-3"},"spec":{"network":"n3"}}`},
-		{"DELETE", inboundPath, ""},
-		{"POST", inboundsPath, inboundBody},
+		{"DELETE", servicePath, ""},
+		{"POST", servicesPath, serviceBody},
 		{"DELETE", groupPath + "?cascade=true", ""},
 	} {
 		if r := s.do(write[0], write[1], write[2]); r.status >= 300 {

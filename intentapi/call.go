@@ -37,7 +37,7 @@ func (c Call) Authenticate(ctx context.Context) error {
 // GroupStatus returns the delivery of a group's intents to each cluster.
 func (c Call) GroupStatus(ctx context.Context, group intent.Path) (status *response.IntentStatus, err error) {
 	err = c.run(ctx, intent.KindGroup.Template()+"/status", group.Segment(2), func(r *request) (err error) {
-		status, err = r.intentStatus(group, r.Set.Revision())
+		status, err = r.intentStatus(group, r.State.Revision())
 		return err
 	})
 	return status, err
@@ -48,7 +48,7 @@ var errUnchanged = errors.New("no group changes")
 
 // UpdateGroups replaces groups in one transaction, and consents to all losses. In each attempt, update returns
 // the new version of each group, or nil to leave the group unchanged.
-func (c Call) UpdateGroups(ctx context.Context, groups []intent.Path, update func(*state.Set, intent.Path) (*intent.Object, error)) error {
+func (c Call) UpdateGroups(ctx context.Context, groups []intent.Path, update func(*state.State, intent.Path) (*intent.Object, error)) error {
 	return c.run(ctx, intent.KindGroup.Template(), groups[0].Segment(2), func(r *request) error {
 		var puts []intent.Op
 		for _, p := range groups {
@@ -58,10 +58,10 @@ func (c Call) UpdateGroups(ctx context.Context, groups []intent.Path, update fun
 			return err
 		}
 
-		result, err := r.Submit(r.writes, func(set *state.Set) (command rules.Command, err error) {
+		result, err := r.Submit(r.writes, func(st *state.State) (command rules.Command, err error) {
 			var ops []intent.Op
 			for _, op := range puts {
-				if op.Object, err = update(set, op.Path); err != nil {
+				if op.Object, err = update(st, op.Path); err != nil {
 					return command, err
 				}
 				if op.Object == nil {

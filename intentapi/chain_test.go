@@ -20,7 +20,7 @@ import (
 
 var (
 	chainGroup  = string(fleettest.ChainGroup)
-	chainCanary = string(fleettest.ChainInbound("central-0")) + "/routing-rules/canary"
+	chainCanary = string(fleettest.ChainService("central-0")) + "/routing-rules/canary"
 	inHalves    = withStrategy(`{"waves":[{"percent":50}]}`)
 )
 
@@ -39,7 +39,7 @@ func startChain(t testing.TB, chain fleettest.Chain) *server {
 func (s *server) waitForSnapshots() {
 	s.t.Helper()
 	wait.True(s.t, "the snapshots", func() bool {
-		return s.snapshots.Revision() >= s.store.Set().Revision() && s.snapshots.IsComplete()
+		return s.snapshots.Revision() >= s.store.State().Revision() && s.snapshots.IsComplete()
 	})
 }
 
@@ -85,7 +85,7 @@ func TestChainStatus(t *testing.T) {
 		s.must(200, "POST", started.header.Get("Location")+"/promote", "")
 		measure("the rollout", started.header.Get("Location"))
 		texts[shops]["the list"] = variable.ReplaceAllString(s.must(200, "GET", "/v2/rollouts", "").body, "N")
-		build = testing.AllocsPerRun(1, func() { s.snapshots.Build(s.store.Set(), fleettest.ShopPath(0)) })
+		build = testing.AllocsPerRun(1, func() { s.snapshots.Build(s.store.State(), fleettest.ShopPath(0)) })
 	}
 	diff(t, "answers", texts[small], texts[large])
 	for name, n := range allocations[large] {
@@ -100,7 +100,7 @@ func TestChainStatusGroups(t *testing.T) {
 	s := startChain(t, fleettest.Chain{Shops: 6})
 	s.connectInSync(fleettest.ShopPath(2))
 	const others = "5 clusters with tier=shop (not edge/shop-2)"
-	diff(t, "the intent", map[string]string{others: "Pending", "edge/shop-2": "InSync"}, s.states(string(fleettest.ChainInbound("local-0"))))
+	diff(t, "the intent", map[string]string{others: "Pending", "edge/shop-2": "InSync"}, s.states(string(fleettest.ChainService("local-0"))))
 	var fleet response.FleetStatus
 	parseInto(t, s.must(200, "GET", "/v2/status", "").body, &fleet)
 	var listed []string
@@ -117,7 +117,7 @@ func TestChainStatusGroups(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	states := s.states(string(fleettest.ChainInbound("central-0")))
+	states := s.states(string(fleettest.ChainService("central-0")))
 	diff(t, "a shared problem", []any{3, "Incomplete"}, []any{len(states), states["6 clusters with tier=shop"]})
 }
 
@@ -149,13 +149,13 @@ func BenchmarkChain(b *testing.B) {
 					return r
 				}
 			}
-			measure("get-services-never-seen", list(intent.KindInbound))
+			measure("get-services-never-seen", list(intent.KindService))
 			for i := range shops {
 				s.connectInSync(fleettest.ShopPath(i))
 			}
 			measure("fleet-status", get("/v2/status"))
 			measure("group-status", get(chainGroup+"/status"))
-			measure("get-services", list(intent.KindInbound))
+			measure("get-services", list(intent.KindService))
 			measure("get-clients", list(intent.KindClient))
 			measure("get-groups", list(intent.KindGroup))
 			measure("get-clusters", list(intent.KindCluster))
@@ -196,23 +196,23 @@ func TestChainWithFleetScope(t *testing.T) {
 		t.Skip("make test-long runs this test")
 	}
 	const small, large = 80, 160
-	inbound := fleettest.ChainInbound("local-0")
-	spec := fleettest.ChainInboundSpec("local-0")
+	service := fleettest.ChainService("local-0")
+	spec := fleettest.ChainServiceSpec("local-0")
 	spec.Scope = intent.ScopeFleet
-	body := encode(t, map[string]any{"metadata": map[string]any{"name": inbound.Name()}, "spec": spec})
+	body := encode(t, map[string]any{"metadata": map[string]any{"name": service.Name()}, "spec": spec})
 	for _, hasGateways := range []bool{true, false} {
 		sizes := map[int][]int{}
 		for _, shops := range []int{small, large} {
 			s := startChain(t, fleettest.Chain{Shops: shops, HasGateways: hasGateways})
-			preview := s.must(200, "PUT", string(inbound)+"?dryRun=true", body).body
+			preview := s.must(200, "PUT", string(service)+"?dryRun=true", body).body
 			if strings.Contains(preview, "are listed without their content") != hasGateways {
 				t.Errorf("with gateways: %t, the preview of %d shops has %d bytes, and the wrong warnings", hasGateways, shops, len(preview))
 			}
-			written := s.must(200, "PUT", string(inbound), body).body
+			written := s.must(200, "PUT", string(service), body).body
 			if want := fmt.Sprintf("add one to its gateways (and the same for %d more)", shops-4); !hasGateways && !strings.Contains(written, want) {
 				t.Errorf("the warnings lack %q:\n%.2000s", want, written)
 			}
-			sizes[shops] = []int{len(preview), len(written), len(s.must(200, "GET", string(inbound)+"/status", "").body)}
+			sizes[shops] = []int{len(preview), len(written), len(s.must(200, "GET", string(service)+"/status", "").body)}
 		}
 		for i, name := range []string{"dry run", "write", "status"} {
 			if was, is := sizes[small][i], sizes[large][i]; is > was*22/10 {

@@ -20,7 +20,7 @@ func decodeChildLists(body any, ops []intent.Op) (pipeline.ChildLists, error) {
 			continue
 		}
 		at, root := "/operations/"+strconv.Itoa(i)+"/children", ops[i].Path
-		if ops[i].Object == nil || root.Kind() != intent.KindInbound && root.Kind() != intent.KindClient {
+		if ops[i].Object == nil || root.Kind() != intent.KindService && root.Kind() != intent.KindClient {
 			return pipeline.ChildLists{}, problem.Malformed(field.Violation{Field: at, Message: "is only for the PUT or POST of an inbound intent or a client"})
 		}
 		roots[root] = true

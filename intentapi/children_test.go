@@ -12,8 +12,8 @@ import (
 
 const guestBody = `{"metadata":{"name":"guest"},"spec":{"app":"web","appLabel":"app=guest","namespaces":[],"cidrs":[]}}`
 
-func replaceInbound(children string) string {
-	return op("PUT", inboundPath, `,"body":`+inboundBody+`,"children":[`+children+`]`)
+func replaceService(children string) string {
+	return op("PUT", servicePath, `,"body":`+serviceBody+`,"children":[`+children+`]`)
 }
 
 // effects returns the effect and path of each result of a transaction.
@@ -29,21 +29,21 @@ func (r reply) effects(t *testing.T) (out []string) {
 func TestUnlistedChildrenAreDeleted(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	keep := tx(replaceInbound(`"clients/web","clients/web/access-points/read"`))
-	diff(t, "all are listed", []string{"unchanged " + inboundPath}, s.must(200, "POST", "/v2/transactions", keep).effects(t))
+	keep := tx(replaceService(`"clients/web","clients/web/access-points/read"`))
+	diff(t, "all are listed", []string{"unchanged " + servicePath}, s.must(200, "POST", "/v2/transactions", keep).effects(t))
 
-	before := s.store.Set().Revision()
-	replace := tx(replaceInbound(""), op("PUT", inboundPath+"/clients/guest", `,"body":`+guestBody))
-	diff(t, "none is listed", []string{"unchanged " + inboundPath, "created " + inboundPath + "/clients/guest", "deleted " + accessPath, "deleted " + clientPath},
+	before := s.store.State().Revision()
+	replace := tx(replaceService(""), op("PUT", servicePath+"/clients/guest", `,"body":`+guestBody))
+	diff(t, "none is listed", []string{"unchanged " + servicePath, "created " + servicePath + "/clients/guest", "deleted " + accessPath, "deleted " + clientPath},
 		s.must(200, "POST", "/v2/transactions?confirm=true", replace, "Idempotency-Key: k").effects(t))
-	diff(t, "revision", before+1, s.store.Set().Revision())
+	diff(t, "revision", before+1, s.store.State().Revision())
 
 	s.must(201, "PUT", clientPath, `{"metadata":{"name":"web"},"spec":{"app":"web","appLabel":"app=web","namespaces":[],"cidrs":[]}}`)
-	diff(t, "a repeated request", []string{"unchanged " + inboundPath, "created " + inboundPath + "/clients/guest"},
+	diff(t, "a repeated request", []string{"unchanged " + servicePath, "created " + servicePath + "/clients/guest"},
 		s.must(200, "POST", "/v2/transactions?confirm=true", replace, "Idempotency-Key: k").effects(t))
 	s.must(200, "GET", clientPath, "")
 
-	for _, wrong := range []string{replaceInbound(`""`), replaceInbound(`"../x"`), op("DELETE", inboundPath, `,"children":[]`), op("PUT", tgPath, `,"body":{"metadata":{"name":"traffic"}},"children":[]`)} {
+	for _, wrong := range []string{replaceService(`""`), replaceService(`"../x"`), op("DELETE", servicePath, `,"children":[]`), op("PUT", tgPath, `,"body":{"metadata":{"name":"traffic"}},"children":[]`)} {
 		s.must(400, "POST", "/v2/transactions", tx(wrong))
 	}
 }
@@ -53,18 +53,18 @@ func TestReplacementMissesNoChild(t *testing.T) {
 	store := &faultyStore{}
 	s := start(t, func(c *intentapi.Config, _ *raftstore.Config) { c.Store = store })
 	s.fleet()
-	behind := s.store.Set()
-	s.must(201, "PUT", inboundPath+"/clients/guest", guestBody)
+	behind := s.store.State()
+	s.must(201, "PUT", servicePath+"/clients/guest", guestBody)
 	store.paused.Store(behind)
-	diff(t, "effects", []string{"unchanged " + inboundPath, "deleted " + inboundPath + "/clients/guest"},
-		s.must(200, "POST", "/v2/transactions?confirm=true", tx(replaceInbound(`"clients/web","clients/web/access-points/read"`))).effects(t))
+	diff(t, "effects", []string{"unchanged " + servicePath, "deleted " + servicePath + "/clients/guest"},
+		s.must(200, "POST", "/v2/transactions?confirm=true", tx(replaceService(`"clients/web","clients/web/access-points/read"`))).effects(t))
 }
 
 // TestFullTransactionDeletesChildren checks that the deletions do not count against the operations of the request.
 func TestFullTransactionDeletesChildren(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	ops := []string{replaceInbound("")}
+	ops := []string{replaceService("")}
 	for i := 1; i < intent.MaxOps; i++ {
 		ops = append(ops, op("PUT", fmt.Sprint(groupPath, "/traffic-group-intents/t", i), fmt.Sprintf(`,"body":{"metadata":{"name":"t%d"}}`, i)))
 	}

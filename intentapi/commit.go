@@ -26,11 +26,11 @@ func (r *request) commit(operations pipeline.Operations, options pipeline.Option
 		r.noteRunningRollouts(result.Diff.Old, result.Command.Ops, &done)
 		return done, err
 	}
-	set := r.Store.Set()
-	if o := set.Get(result.Rollout); o != nil {
-		done.rollout = describeRollout(set, o, nil)
+	st := r.Store.State()
+	if o := st.Get(result.Rollout); o != nil {
+		done.rollout = describeRollout(st, o, nil)
 	}
-	r.noteRunningRollouts(set, result.Command.Ops, &done)
+	r.noteRunningRollouts(st, result.Command.Ops, &done)
 	return done, nil
 }
 

@@ -73,27 +73,27 @@ func (r reply) warnings(t testing.TB) any { return r.member(t, "warnings") }
 func TestWarnings(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	diff(t, "status of a sound fleet", parse(t, `[]`), s.must(200, "GET", inboundPath+"/status", "").warnings(t))
+	diff(t, "status of a sound fleet", parse(t, `[]`), s.must(200, "GET", servicePath+"/status", "").warnings(t))
 	diff(t, "status of its cluster", parse(t, `[]`), s.must(200, "GET", edge1+"/status", "").warnings(t))
 
 	const text = "authorization of the service is open, so this access point has no effect: everybody may call"
 	said := []any{"access point web/read: " + text}
-	open := strings.Replace(inboundBody, `"port"`, `"authorization":"open","port"`, 1)
-	diff(t, "dry run", any(said), s.must(200, "PUT", inboundPath+"?dryRun=true", open).warnings(t))
-	diff(t, "replaced", any(said), s.must(200, "PUT", inboundPath+"?confirm=true", open, "Idempotency-Key: one").warnings(t))
-	diff(t, "sent again", any(said), s.must(200, "PUT", inboundPath, open, "Idempotency-Key: one").warnings(t))
-	diff(t, "unchanged", any(said), s.must(200, "PUT", inboundPath, open).warnings(t))
-	diff(t, "dry run of the stored object", any(said), s.must(200, "PUT", inboundPath+"?dryRun=true", open).warnings(t))
-	diff(t, "transaction", any(said), s.must(200, "POST", "/v2/transactions", tx(op("PUT", inboundPath, `,"body":`+open))).warnings(t))
+	open := strings.Replace(serviceBody, `"port"`, `"authorization":"open","port"`, 1)
+	diff(t, "dry run", any(said), s.must(200, "PUT", servicePath+"?dryRun=true", open).warnings(t))
+	diff(t, "replaced", any(said), s.must(200, "PUT", servicePath+"?confirm=true", open, "Idempotency-Key: one").warnings(t))
+	diff(t, "sent again", any(said), s.must(200, "PUT", servicePath, open, "Idempotency-Key: one").warnings(t))
+	diff(t, "unchanged", any(said), s.must(200, "PUT", servicePath, open).warnings(t))
+	diff(t, "dry run of the stored object", any(said), s.must(200, "PUT", servicePath+"?dryRun=true", open).warnings(t))
+	diff(t, "transaction", any(said), s.must(200, "POST", "/v2/transactions", tx(op("PUT", servicePath, `,"body":`+open))).warnings(t))
 	want := []any{map[string]any{"intent": accessPath, "message": text}}
-	for _, path := range []string{inboundPath, accessPath, groupPath, tgPath, edge1} {
+	for _, path := range []string{servicePath, accessPath, groupPath, tgPath, edge1} {
 		diff(t, "status of "+path, any(want), s.must(200, "GET", path+"/status", "").warnings(t))
 	}
 
-	mended := s.must(200, "PUT", inboundPath, inboundBody)
+	mended := s.must(200, "PUT", servicePath, serviceBody)
 	diff(t, "mended", nil, mended.warnings(t))
-	diff(t, "status of the fixed intent", parse(t, `[]`), s.must(200, "GET", inboundPath+"/status", "").warnings(t))
-	diff(t, "GET", nil, s.must(200, "GET", inboundPath, "").warnings(t))
+	diff(t, "status of the fixed intent", parse(t, `[]`), s.must(200, "GET", servicePath+"/status", "").warnings(t))
+	diff(t, "GET", nil, s.must(200, "GET", servicePath, "").warnings(t))
 }
 
 // TestWarningsAboutMissingObjects checks that a write names the objects that some clusters can't
@@ -110,7 +110,7 @@ func TestWarningsAboutMissingObjects(t *testing.T) {
 	var ops []string
 	for i := range 120 {
 		name := fmt.Sprintf("lone-%03d", i)
-		ops = append(ops, op("PUT", inboundsPath+"/"+name, `,"body":{"metadata":{"name":"`+name+`"},"spec":{"app":"lone","appLabel":"a=b","serviceName":"`+name+`","port":1,"protocol":"TCP"}}`))
+		ops = append(ops, op("PUT", servicesPath+"/"+name, `,"body":{"metadata":{"name":"`+name+`"},"spec":{"app":"lone","appLabel":"a=b","serviceName":"`+name+`","port":1,"protocol":"TCP"}}`))
 	}
 	warnings := s.must(200, "POST", "/v2/transactions", tx(ops...)).warnings(t).([]any)
 	if len(warnings) != 101 {
@@ -123,7 +123,7 @@ func TestWarningsAboutMissingObjects(t *testing.T) {
 // TestEachWarning checks each warning in the response to a create, a replace and a dry
 // run, and in the status of the intent.
 func TestEachWarning(t *testing.T) {
-	const tcpPath = inboundsPath + "/db"
+	const tcpPath = servicesPath + "/db"
 	rule := func(name, spec string) string { return `{"metadata":{"name":"` + name + `"},"spec":` + spec + `}` }
 	for _, test := range []struct {
 		name             string
@@ -134,23 +134,23 @@ func TestEachWarning(t *testing.T) {
 	}{
 		{
 			name:       "a service with no placement",
-			collection: inboundsPath,
+			collection: servicesPath,
 			body:       `{"metadata":{"name":"lone"},"spec":{"app":"lone","appLabel":"app=lone","serviceName":"lone","port":80,"protocol":"HTTP"}}`,
-			intent:     inboundsPath + "/lone",
+			intent:     servicesPath + "/lone",
 			message:    "the service runs on no cluster: add app lone to the placements of its group",
 		},
 		{
 			name:       "a client of a service with no placement",
-			before:     []string{inboundsPath, `{"metadata":{"name":"lone"},"spec":{"app":"lone","appLabel":"app=lone","serviceName":"lone","port":80,"protocol":"HTTP"}}`},
-			collection: inboundsPath + "/lone/clients",
+			before:     []string{servicesPath, `{"metadata":{"name":"lone"},"spec":{"app":"lone","appLabel":"app=lone","serviceName":"lone","port":80,"protocol":"HTTP"}}`},
+			collection: servicesPath + "/lone/clients",
 			body:       `{"metadata":{"name":"web"},"spec":{"app":"web","appLabel":"app=web","namespaces":[],"cidrs":[]}}`,
-			intent:     inboundsPath + "/lone",
+			intent:     servicesPath + "/lone",
 			message:    "the service runs on no cluster: add app lone to the placements of its group",
 		},
 		{
 			name: "ALLOW on a TCP service with HTTP fields",
 			before: []string{
-				inboundsPath, `{"metadata":{"name":"db"},"spec":{"app":"basket","appLabel":"app=db","serviceName":"db","port":5432,"protocol":"TCP"}}`,
+				servicesPath, `{"metadata":{"name":"db"},"spec":{"app":"basket","appLabel":"app=db","serviceName":"db","port":5432,"protocol":"TCP"}}`,
 				tcpPath + "/clients", `{"metadata":{"name":"web"},"spec":{"app":"web","appLabel":"app=web","namespaces":[],"cidrs":[]}}`,
 			},
 			collection: tcpPath + "/clients/web/access-points",
@@ -160,7 +160,7 @@ func TestEachWarning(t *testing.T) {
 		},
 		{
 			name:       "ALLOW on a TCP port with HTTP fields",
-			before:     []string{inboundsPath, `{"metadata":{"name":"db"},"spec":{"app":"basket","appLabel":"app=db","serviceName":"db","port":5432,"targetPort":5432,"protocol":"TCP"}}`, tcpPath + "/clients", `{"metadata":{"name":"web"},"spec":{"app":"web","appLabel":"app=web","namespaces":[],"cidrs":[]}}`},
+			before:     []string{servicesPath, `{"metadata":{"name":"db"},"spec":{"app":"basket","appLabel":"app=db","serviceName":"db","port":5432,"targetPort":5432,"protocol":"TCP"}}`, tcpPath + "/clients", `{"metadata":{"name":"web"},"spec":{"app":"web","appLabel":"app=web","namespaces":[],"cidrs":[]}}`},
 			collection: tcpPath + "/clients/web/access-points",
 			body:       `{"metadata":{"name":"read"},"spec":{"action":"ALLOW","url":["/rows/*"],"access":["GET"],"ports":[5432]}}`,
 			intent:     tcpPath + "/clients/web/access-points/read",
@@ -168,11 +168,11 @@ func TestEachWarning(t *testing.T) {
 		},
 		{
 			name:       "a route that shadows another",
-			before:     []string{inboundPath + "/routing-rules", rule("narrow", `{"match":[{"path":{"prefix":"/v1/items"}}],"timeout":"1s"}`)},
-			collection: inboundPath + "/routing-rules",
+			before:     []string{servicePath + "/routing-rules", rule("narrow", `{"match":[{"path":{"prefix":"/v1/items"}}],"timeout":"1s"}`)},
+			collection: servicePath + "/routing-rules",
 			body:       rule("wide", `{"priority":10,"match":[{"path":{"prefix":"/v1"}}],"timeout":"2s"}`),
-			intent:     inboundPath + "/routing-rules/narrow",
-			other:      [2]string{inboundPath + "/routing-rules/wide", "no call reaches routing rule narrow, because this rule comes first and matches every call that it matches"},
+			intent:     servicePath + "/routing-rules/narrow",
+			other:      [2]string{servicePath + "/routing-rules/wide", "no call reaches routing rule narrow, because this rule comes first and matches every call that it matches"},
 			message:    "no call reaches it: routing rule wide comes first and matches every call that it matches. Give this rule a higher priority, or make the other more specific",
 		},
 	} {
@@ -215,7 +215,7 @@ func TestDeletionWarnings(t *testing.T) {
 	diff(t, "warnings", []string{
 		`299 - "client web: it has no ALLOW access point, so it may call nothing: declare one, or set its access to all"`,
 	}, r.header.Values("Warning"))
-	r = s.must(204, "DELETE", inboundPath+"?cascade=true", "")
+	r = s.must(204, "DELETE", servicePath+"?cascade=true", "")
 	diff(t, "warnings", []string{
 		`299 - "on acme/edge-1, acme/edge-2: no intent would be left"`,
 		`299 - "` + basketOpen + `"`,

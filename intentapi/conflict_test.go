@@ -43,7 +43,7 @@ func resourceRival(api, kind, spec string) rival {
 	return rival{intents: [][2]string{{"istio-resources/x", members}}, loses: kind}
 }
 
-func outboundRival(protocol string) rival {
+func externalServiceRival(protocol string) rival {
 	return rival{intents: [][2]string{{"outbound-intents/x", `"app":"web","externalServiceName":"api.example","port":8443,"protocol":"` + protocol + `"`}}, loses: "ServiceEntry"}
 }
 
@@ -84,8 +84,8 @@ func TestClusterWriteLeavesOutNewerIntent(t *testing.T) {
 		"resource name":   {resourceRival("networking", "DestinationRule", `{"host":"PROJECT.example"}`)},
 		"routes":          {routed, resourceRival("networking", "VirtualService", `{"hosts":["db"],"http":[{"route":[{"destination":{"host":"db"}}]}]}`)},
 		"sidecars":        {{group: `,"sidecarScope":true`, loses: "Sidecar"}, resourceRival("networking", "Sidecar", `{"egress":[{"hosts":["./*"]}]}`)},
-		"protocols":       {outboundRival("TLS"), outboundRival("HTTP")},
-		"external host":   {outboundRival("TLS"), resourceRival("networking", "ServiceEntry", `{"hosts":["api.example"],"resolution":"DNS","ports":[{"number":80,"name":"http","protocol":"HTTP"}]}`)},
+		"protocols":       {externalServiceRival("TLS"), externalServiceRival("HTTP")},
+		"external host":   {externalServiceRival("TLS"), resourceRival("networking", "ServiceEntry", `{"hosts":["api.example"],"resolution":"DNS","ports":[{"number":80,"name":"http","protocol":"HTTP"}]}`)},
 	} {
 		for i, newer := range sides {
 			t.Run(fmt.Sprint(name, " ", i), func(t *testing.T) { checkConflict(t, sides[len(sides)-1-i], newer) })
@@ -245,7 +245,7 @@ func TestTCPServiceCannotTakeDNSName(t *testing.T) {
 	s.put(201, intentOf("a", "inbound-intents/y"), "", serviceSpec("cache", strings.ReplaceAll(tcpPort, "5432", "6379"), name))
 }
 
-// TestLoserCannotBorrowAge adds an old inbound to a service that has lost its port.
+// TestLoserCannotBorrowAge adds an old service intent to a service that has lost its port.
 func TestLoserCannotBorrowAge(t *testing.T) {
 	s := start(t, tickingClock)
 	s.transact(200, "", rival{intents: [][2]string{{"inbound-intents/old", serviceSpec("old", httpPort, "")}}}.operations("loser"))
@@ -286,8 +286,8 @@ func TestCallersAvoidLeftOutService(t *testing.T) {
 	s := start(t, tickingClock)
 	s.transact(200, "", chainClusters("dc", 9000, 1), chainClusters("shop", 0, 1), placeChainApps("dc", "shop"))
 	older := serviceRival(serviceSpec(path.Base(chainService), httpPort, `,"globalName":"older.example"`), "").operations("older")
-	s.transact(200, "", strings.ReplaceAll(older, "common", s.store.Set().Namespace(retailGroup)))
-	s.transact(200, "", chainInbound(chainService, ""), chainClients(chainService, 1, 0))
+	s.transact(200, "", strings.ReplaceAll(older, "common", s.store.State().Namespace(retailGroup)))
+	s.transact(200, "", putChainService(chainService, ""), chainClients(chainService, 1, 0))
 	shop := s.watchObjects(clustersPath + "/shop-0")
 	entries := func() []string { return specsOf(t, shop(), "shop", "ServiceEntry") }
 	withOne := entries()

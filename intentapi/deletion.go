@@ -13,11 +13,11 @@ import (
 )
 
 // hasIntent reports whether an intent exists, or for a project whether it has any.
-func hasIntent(set *state.Set, p intent.Path) bool {
+func hasIntent(st *state.State, p intent.Path) bool {
 	if p != p.Project() {
-		return set.Get(p) != nil
+		return st.Get(p) != nil
 	}
-	for range set.List(intent.KindGroup, p) {
+	for range st.List(intent.KindGroup, p) {
 		return true
 	}
 	return false
@@ -26,25 +26,25 @@ func hasIntent(set *state.Set, p intent.Path) bool {
 // deletionStatus returns the clusters on which a deleted intent is still in force. since is the
 // revision at which the request began.
 func (r *request) deletionStatus(p intent.Path, since intent.Revision) (*response.IntentStatus, error) {
-	for _, o := range r.Set.ActiveRollouts() {
+	for _, o := range r.State.ActiveRollouts() {
 		if spec := o.Spec.(*intent.RolloutSpec); spec.HasProject(p.Project()) && slices.ContainsFunc(spec.Ops, func(op intent.Op) bool { return op.Object != nil && op.Path.IsWithin(p) }) {
 			return nil, intent.Errorf(intent.NotFound, "only rollout %s has %s so far: see the status of the rollout", o.Path.Name(), p)
 		}
 	}
-	last := r.Set.LastDeletion(p)
+	last := r.State.LastDeletion(p)
 	if last == nil {
 		return nil, problem.New(http.StatusNotFound, fmt.Sprintf("%s does not exist, and the history has no deletion of it: check the name. If it was deleted long ago, only a cluster that is in sync is sure to have lost it", p))
 	}
 	out := &response.IntentStatus{
-		Path: p, Revision: r.Set.Revision(), Warnings: []response.IntentProblem{},
+		Path: p, Revision: r.State.Revision(), Warnings: []response.IntentProblem{},
 		Deleted: &response.Deletion{Revision: last.Revision, At: last.At, By: last.By},
 	}
-	out.Clusters, out.ClusterGroups, out.SilentMembers = r.Delivery.Intent(r.Context, r.Set, p, last.Revision, since, r.CanRead)
+	out.Clusters, out.ClusterGroups, out.SilentMembers = r.Delivery.Intent(r.Context, r.State, p, last.Revision, since, r.CanRead)
 	out.Message = fmt.Sprintf("it was deleted at revision %s, and is in force on no registered cluster", last.Revision)
 	if len(out.Clusters) > 0 {
 		out.Message = fmt.Sprintf("it was deleted at revision %s, and is still in force on these clusters", last.Revision)
 	}
-	if gone := delivery.DeletedClusters(r.Set, p, last.Revision); len(gone) > 0 {
+	if gone := delivery.DeletedClusters(r.State, p, last.Revision); len(gone) > 0 {
 		out.Warnings = append(out.Warnings, response.IntentProblem{Intent: p, Message: "it may stay in force on " + nameSome(gone) + ": a deleted cluster keeps its configuration"})
 	}
 	return out, nil

@@ -13,11 +13,11 @@ import (
 	"github.com/meshwright/meshwright/internal/rules"
 )
 
-// confirmAll has an istiod take exactly the current configuration of its cluster, and stores that.
+// acknowledgeAll has an istiod take exactly the current configuration of its cluster, and stores that.
 func (s *server) confirmAll(c *clusters.Connection, cluster string) {
 	s.t.Helper()
 	s.acknowledgeAll(c, cluster)
-	snap := s.snapshots.Build(s.store.Set(), intent.ClusterPath("acme", cluster))
+	snap := s.snapshots.Build(s.store.State(), intent.ClusterPath("acme", cluster))
 	c.Confirmed(snap.Summary().XDSHash(), snap.Revision)
 	if _, err := rules.Commit(s.t.Context(), s.store, rules.Command{Kind: rules.Acknowledge, At: time.Now(), Acknowledgments: s.tracker.TakeAcknowledgments()}); err != nil {
 		s.t.Fatal(err)
@@ -58,7 +58,7 @@ func (s *server) inForce(path string) map[string]string {
 // TestDeletionStatus deletes each kind of intent while the clusters are away, and lets them return.
 func TestDeletionStatus(t *testing.T) {
 	const (
-		rule, outbound, raw = inboundPath + "/routing-rules/slow", tgPath + "/outbound-intents/pay", tgPath + "/istio-resources/logs"
+		rule, external, raw = servicePath + "/routing-rules/slow", tgPath + "/outbound-intents/pay", tgPath + "/istio-resources/logs"
 		server1, caller     = "acme/edge-1", "acme/edge-2"
 	)
 	for name, test := range map[string]struct {
@@ -68,8 +68,8 @@ func TestDeletionStatus(t *testing.T) {
 		"an access point":             {accessPath, accessPath, []string{server1}},
 		"a client":                    {clientPath, clientPath, []string{server1, caller}},
 		"a routing rule":              {rule, rule, []string{server1, caller}},
-		"an inbound":                  {inboundPath, inboundPath, []string{server1, caller}},
-		"an outbound":                 {outbound, outbound, []string{caller}},
+		"an inbound":                  {servicePath, servicePath, []string{server1, caller}},
+		"an outbound":                 {external, external, []string{caller}},
 		"an Istio resource":           {raw, raw, []string{server1}},
 		"a traffic group":             {tgPath, tgPath, []string{server1, caller}},
 		"a group":                     {groupPath, groupPath, []string{server1, caller}},
@@ -81,13 +81,13 @@ func TestDeletionStatus(t *testing.T) {
 			s := start(t)
 			s.fleet()
 			s.must(201, "PUT", rule, `{"metadata":{"name":"slow"},"spec":{"timeout":"5s"}}`)
-			s.must(201, "PUT", outbound, `{"metadata":{"name":"pay"},"spec":{"app":"web","appLabel":"app=web","externalServiceName":"pay.example.com","port":443,"protocol":"HTTPS"}}`)
+			s.must(201, "PUT", external, `{"metadata":{"name":"pay"},"spec":{"app":"web","appLabel":"app=web","externalServiceName":"pay.example.com","port":443,"protocol":"HTTPS"}}`)
 			s.must(201, "PUT", raw, `{"metadata":{"name":"logs"},"spec":{"clusters":{"clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]},
 				"resource":{"apiVersion":"telemetry.istio.io/v1","kind":"Telemetry","metadata":{"name":"logs"},"spec":{}}}}`)
 			s.visit("edge-1", "edge-2")
 			diff(t, "before", (*response.Deletion)(nil), s.intentStatus(test.asked).Deleted)
 			s.must(204, "DELETE", test.deleted+"?cascade=true", "")
-			deletedAt := s.store.Set().Revision()
+			deletedAt := s.store.State().Revision()
 			states := func(state string, names []string) map[string]string {
 				out := map[string]string{}
 				for _, name := range names {
@@ -131,22 +131,22 @@ func TestIntentLeavesClusters(t *testing.T) {
 	s.visit("edge-1", "edge-2")
 	const left = "5 clusters with tier=shop"
 	want := map[string]string{"acme/edge-1": "InSync", "acme/edge-2": "InSync", left: "Disconnected"}
-	diff(t, "after the move", want, s.states(inboundPath))
+	diff(t, "after the move", want, s.states(servicePath))
 	s.must(204, "DELETE", groupPath+"?cascade=true", "")
 	s.visit("edge-1", "edge-2")
-	diff(t, "after a later deletion", map[string]string{left: "Disconnected"}, s.states(inboundPath))
+	diff(t, "after a later deletion", map[string]string{left: "Disconnected"}, s.states(servicePath))
 	s.visit(names[1:]...)
-	diff(t, "when most have returned", map[string]string{"acme/shop-1": "Disconnected"}, s.states(inboundPath))
+	diff(t, "when most have returned", map[string]string{"acme/shop-1": "Disconnected"}, s.states(servicePath))
 
 	s.must(204, "DELETE", clustersPath+"/edge-1", "")
-	diff(t, "a deleted cluster", []response.IntentProblem{{Intent: inboundPath, Message: "it may stay in force on acme/edge-1: a deleted cluster keeps its configuration"}}, s.intentStatus(inboundPath).Warnings)
+	diff(t, "a deleted cluster", []response.IntentProblem{{Intent: servicePath, Message: "it may stay in force on acme/edge-1: a deleted cluster keeps its configuration"}}, s.intentStatus(servicePath).Warnings)
 }
 
 // TestUnknownDeletion checks that nothing counts as deleted everywhere without evidence.
 func TestUnknownDeletion(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	for _, path := range []string{inboundPath + "/clients/typo", "/v2/projects/typo"} {
+	for _, path := range []string{servicePath + "/clients/typo", "/v2/projects/typo"} {
 		if detail := s.must(404, "GET", path+"/status", "").member(t, "detail").(string); !strings.Contains(detail, "the history has no deletion of it") {
 			t.Errorf("%s: %s", path, detail)
 		}
@@ -157,7 +157,7 @@ func TestUnknownDeletion(t *testing.T) {
 	// The history stays exact after a restore in place.
 	s.visit("edge-1", "edge-2")
 	backup := s.must(200, "GET", "/v2/backup", "").body
-	s.must(201, "PUT", inboundsPath+"/more", strings.NewReplacer("basket\"}", "more\"}", "8080", "8081").Replace(inboundBody))
+	s.must(201, "PUT", servicesPath+"/more", strings.NewReplacer("basket\"}", "more\"}", "8080", "8081").Replace(serviceBody))
 	s.must(200, "POST", s.restorePath()+"&confirm=true", backup, "Content-Type: application/octet-stream")
 	s.must(204, "DELETE", clientPath, "")
 	diff(t, "after a restore", map[string]string{"acme/edge-2": "Disconnected"}, s.states(clientPath))
@@ -199,7 +199,7 @@ func TestViewsOfOfflineCluster(t *testing.T) {
 	diff(t, "its graph", "these are the calls that acme/edge-2 should have, because it has confirmed no configuration", graph(ofCaller).Note)
 
 	s.visit("edge-1", "edge-2")
-	confirmed, had, objects := s.store.Set().Revision(), graph(ofCaller), s.intentStatus(inboundPath).Clusters[1].Objects
+	confirmed, had, objects := s.store.State().Revision(), graph(ofCaller), s.intentStatus(servicePath).Clusters[1].Objects
 	s.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-3"}}`)
 	diff(t, "after a change for others", []any{(*response.PendingChanges)(nil), "", ""}, []any{pending(), graph(ofCaller).Note, graph("").Note})
 

@@ -14,8 +14,8 @@ func getDiagnosis(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	status := r.Delivery.Cluster(r.Context, r.Set, p, func(intents ...intent.Path) bool { return r.CanSee(p, intents...) })
-	return &rest.Response{Status: http.StatusOK, Body: r.Delivery.Diagnose(r.Set, &status, r.readerOf(p))}, nil
+	status := r.Delivery.Cluster(r.Context, r.State, p, func(intents ...intent.Path) bool { return r.CanSee(p, intents...) })
+	return &rest.Response{Status: http.StatusOK, Body: r.Delivery.Diagnose(r.State, &status, r.readerOf(p))}, nil
 }
 
 // readerOf returns the caller as a reader of a cluster's findings.

@@ -29,7 +29,7 @@ func (s *server) reportFacts(cluster, text string) {
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	snap := s.snapshots.Build(s.store.Set(), intent.ClusterPath("acme", cluster))
+	snap := s.snapshots.Build(s.store.State(), intent.ClusterPath("acme", cluster))
 	s.tracker.RecordReport(snap.Cluster, snap.Summary().XDSHash(), snap.Revision, &intent.AgentReport{})
 	s.tracker.RecordFacts(snap.Cluster, fmt.Sprint(time.Now().UnixNano()), facts)
 	if _, err := rules.Commit(s.t.Context(), s.store, rules.Command{Kind: rules.Acknowledge, At: time.Now(), Acknowledgments: s.tracker.TakeAcknowledgments()}); err != nil {
@@ -58,9 +58,9 @@ func TestDiagnosis(t *testing.T) {
 	s.fleet()
 	configuration := func() (out []any) {
 		for _, name := range []string{"edge-1", "edge-2"} {
-			out = append(out, s.must(200, "GET", clustersPath+"/"+name+"/bundle", "").body, s.snapshots.Build(s.store.Set(), intent.ClusterPath("acme", name)).Summary().XDSHash())
+			out = append(out, s.must(200, "GET", clustersPath+"/"+name+"/bundle", "").body, s.snapshots.Build(s.store.State(), intent.ClusterPath("acme", name)).Summary().XDSHash())
 		}
-		return append(out, s.store.Set().Revision())
+		return append(out, s.store.State().Revision())
 	}
 	before := configuration()
 	var agent *clusters.Connection
@@ -110,7 +110,7 @@ func TestDiagnosis(t *testing.T) {
 		if status.Agent != nil {
 			diff(t, step.name+": the findings of the status", d.Findings, append([]response.ClusterFinding{}, status.Findings...))
 		}
-		diff(t, step.name+": the intent", step.intent, s.states(inboundPath)["acme/edge-1"])
+		diff(t, step.name+": the intent", step.intent, s.states(servicePath)["acme/edge-1"])
 		diff(t, step.name+": the configuration", before, configuration())
 	}
 }

@@ -18,12 +18,12 @@ func getDiff(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	to, err := r.setAt(cluster, r.Gin.DefaultQuery("to", r.Set.Revision().String()), "?to")
+	to, err := r.setAt(cluster, r.Gin.DefaultQuery("to", r.State.Revision().String()), "?to")
 	if err != nil {
 		return nil, err
 	}
 	var paths []intent.Path
-	for e := range r.Set.History() {
+	for e := range r.State.History() {
 		if e.Revision <= min(from.Revision(), to.Revision()) {
 			break
 		}
@@ -32,7 +32,7 @@ func getDiff(r *request) (*rest.Response, error) {
 	out, err := r.previewChanges(diff.New(from, to, from.ChangesTo(to, paths)), func(c intent.Path, intents ...intent.Path) bool {
 		return (cluster == "" || c == cluster) && r.CanSee(c, intents...)
 	})
-	if err == nil && cluster == "" && r.Set.Len(intent.KindGeneratorResult) > 0 {
+	if err == nil && cluster == "" && r.State.Len(intent.KindGeneratorResult) > 0 {
 		out.Warnings = append(out.Warnings, "the objects of external generators have no history, and are not compared")
 	}
 	return &rest.Response{Status: http.StatusOK, Body: out}, err

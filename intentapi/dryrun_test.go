@@ -47,7 +47,7 @@ func TestViewerDryRun(t *testing.T) {
 		dryRun := strings.Replace(path+"&dryRun=true", "app-intents&", "app-intents?", 1)
 		request := method + " " + dryRun + " " + body
 
-		before := viewer.store.Set()
+		before := viewer.store.State()
 		got := viewer.raw(method, dryRun, body, headers...)
 		statuses[got.status]++
 		diff(t, "the viewer's answer to "+request, normalize(c.hostile.raw(method, dryRun, body, headers...)), normalize(got))
@@ -55,7 +55,7 @@ func TestViewerDryRun(t *testing.T) {
 			t.Fatalf("%s\nnames the other project: %s", request, got.body)
 		}
 		diff(t, "the viewer's write "+request, 403, viewer.raw(method, path, body, headers...).status)
-		if viewer.store.Set() != before {
+		if viewer.store.State() != before {
 			t.Fatalf("%s has changed the store", request)
 		}
 		diff(t, "the editor's write after "+request, got.status/100, c.hostile.raw(method, path, body, headers...).status/100)
@@ -85,18 +85,18 @@ func TestViewerChangesNothing(t *testing.T) {
 			if method == "PATCH" {
 				headers = []string{mergePatchHeader}
 			}
-			before := s.store.Set()
+			before := s.store.State()
 			for _, query := range []string{"dryRun=true", "dryRun=false", "dryRun=1", "dryRun=true&dryRun=false", "dryRun=true;x", "dryrun=true"} {
 				r := viewer.raw(method, path+separator+query, body, headers...)
-				if r.status >= 500 || query != "dryRun=true" && r.status != 400 && r.status != 403 || s.store.Set() != before {
-					t.Fatalf("%s %s with %s: status %d at revision %s, which was %s: %s", method, path, query, r.status, s.store.Set().Revision(), before.Revision(), r.body)
+				if r.status >= 500 || query != "dryRun=true" && r.status != 400 && r.status != 403 || s.store.State() != before {
+					t.Fatalf("%s %s with %s: status %d at revision %s, which was %s: %s", method, path, query, r.status, s.store.State().Revision(), before.Revision(), r.body)
 				}
 			}
 		}
 	}
 }
 
-// TestViewerDryRunLimits checks the refusals that a viewer must get like a tenant, even if it may read all projects.
+// TestViewerDryRunLimits checks the rejections that a viewer must get like a tenant, even if it may read all projects.
 func TestViewerDryRunLimits(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	root, viewer := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("viewer-everywhere"))
@@ -105,7 +105,7 @@ func TestViewerDryRunLimits(t *testing.T) {
 		return viewer.must(status, method, path, body).member(t, "detail").(string)
 	}
 	name := issuer.URL + "#viewer-everywhere"
-	viewer.must(200, "DELETE", inboundPath+"?dryRun=true&cascade=true", "")
+	viewer.must(200, "DELETE", servicePath+"?dryRun=true&cascade=true", "")
 	viewer.must(403, "PUT", groupsPath+"/other?dryRun=true", group("other", "kube-system"))
 	for _, operation := range []string{
 		op("DELETE", "/v2/role-bindings/admin"), op("DELETE", "/v2/role-bindings/none"), op("DELETE", edge1), op("DELETE", "/v2/projects/shop"),
@@ -115,9 +115,9 @@ func TestViewerDryRunLimits(t *testing.T) {
 	}
 
 	root.grant("shop", `"namespaces":["shop"],"quota":{"intents":1}`)
-	refusal := detail(422, "POST", inboundsPath+"?dryRun=true", strings.ReplaceAll(inboundBody, "basket", "web"))
-	if !strings.HasSuffix(refusal, "its quota.intents is 1: delete some intents, or ask an admin for a larger quota") {
-		t.Errorf("a dry run beyond the quota: %s", refusal)
+	rejection := detail(422, "POST", servicesPath+"?dryRun=true", strings.ReplaceAll(serviceBody, "basket", "web"))
+	if !strings.HasSuffix(rejection, "its quota.intents is 1: delete some intents, or ask an admin for a larger quota") {
+		t.Errorf("a dry run beyond the quota: %s", rejection)
 	}
 }
 
@@ -128,10 +128,10 @@ func TestViewerDryRunAndKeys(t *testing.T) {
 	root.must(200, "PUT", edge1+"?confirm=true", `{"metadata":{"name":"edge-1"},"spec":{"gateways":[{"name":"ingressgateway","role":"ingress","addresses":["203.0.113.1"]}]}}`)
 	root.grant("shop", `"namespaces":["shop"],"hostSuffixes":["example"]`)
 	certificate, key, secret := keyPair(t)
-	root.must(200, "PUT", inboundPath, exposed(certificate, key))
+	root.must(200, "PUT", servicePath, exposed(certificate, key))
 	send := func(caller, fingerprint string) reply {
 		body := strings.Replace(exposed(certificate, fingerprint), "basket.example", "cart.example", 1)
-		return s.withToken(issuer.Token(caller)).do("POST", "/v2/transactions?dryRun=true", tx(op("PUT", inboundPath, `,"body":`+body)))
+		return s.withToken(issuer.Token(caller)).do("POST", "/v2/transactions?dryRun=true", tx(op("PUT", servicePath, `,"body":`+body)))
 	}
 	right, wrong := intent.KeyFingerprint(key), intent.KeyFingerprint("another")
 

@@ -36,8 +36,8 @@ func getExport(r *request) (*rest.Response, error) {
 	}
 	if q.recipients != nil {
 		var keys []intent.KeyRef
-		for o := range q.candidates(r.Set) {
-			if q.includes(r.Set, o) {
+		for o := range q.candidates(r.State) {
+			if q.includes(r.State, o) {
 				keys = append(keys, codec.KeysOf(o.Path, o)...)
 			}
 		}
@@ -61,7 +61,7 @@ func (r *request) exportQuery() (q exportQuery, err error) {
 		return q, nil
 	}
 	admin := intent.RoleRequirement{Roles: []intent.Role{intent.Admin}}
-	if !r.Caller.HasRole(r.Set, admin) {
+	if !r.Caller.HasRole(r.State, admin) {
 		return q, intent.MissingRole(r.Caller.Name, admin)
 	}
 	if q.recipients, err = age.ParseRecipients(strings.NewReader(text)); err != nil {
@@ -72,23 +72,23 @@ func (r *request) exportQuery() (q exportQuery, err error) {
 
 // candidates yields the objects that may be requested. The export of one service or group does not
 // visit the others.
-func (q *exportQuery) candidates(set *state.Set) iter.Seq[*intent.Object] {
+func (q *exportQuery) candidates(st *state.State) iter.Seq[*intent.Object] {
 	if p, _, err := intent.ParsePath(string(q.top)); err != nil || p.Group() == "" {
-		return set.Exported()
+		return st.Exported()
 	}
 	return func(yield func(*intent.Object) bool) {
-		if top := set.Get(q.top); top != nil && yield(top) {
-			set.Children(q.top)(yield)
+		if top := st.Get(q.top); top != nil && yield(top) {
+			st.Children(q.top)(yield)
 		}
 	}
 }
 
 // includes reports whether an object is requested: itself, or with one above it.
-func (q *exportQuery) includes(set *state.Set, o *intent.Object) bool {
+func (q *exportQuery) includes(st *state.State, o *intent.Object) bool {
 	if !o.Path.IsWithin(q.top) {
 		return false
 	}
-	for ; o != nil; o = set.Get(o.Path.Parent()) {
+	for ; o != nil; o = st.Get(o.Path.Parent()) {
 		if q.selector.Matches(labels.Set(o.Metadata.Labels)) {
 			return true
 		}
@@ -98,14 +98,14 @@ func (q *exportQuery) includes(set *state.Set, o *intent.Object) bool {
 
 // writeExport writes a [response.Export] document by document, parents before their children.
 func (r *request) writeExport(w io.Writer, q exportQuery) error {
-	head, err := manifest.EncodeJSON(r.Set.Settings().HostSuffix)
+	head, err := manifest.EncodeJSON(r.State.Settings().HostSuffix)
 	if err != nil {
 		return err
 	}
 	fmt.Fprintf(w, `{"hostSuffix":%s,"documents":[`, bytes.TrimSpace(head))
 	separator, withoutKey := "\n", []intent.Path{}
-	for o := range q.candidates(r.Set) {
-		if !q.includes(r.Set, o) || !r.canExport(o.Path) {
+	for o := range q.candidates(r.State) {
+		if !q.includes(r.State, o) || !r.canExport(o.Path) {
 			continue
 		}
 		shown := codec.RedactKeys(o)
@@ -114,14 +114,14 @@ func (r *request) writeExport(w io.Writer, q exportQuery) error {
 				if shown, err = codec.SealKeys(o, func(key string) (string, error) { return seal(key, q.recipients) }); err != nil {
 					return err
 				}
-			} else if o.Kind() == intent.KindAgentAuthority {
+			} else if o.Kind() == intent.KindAgentCA {
 				continue // another store makes one of its own, and would refuse this one
 			} else {
 				withoutKey = append(withoutKey, o.Path)
 			}
 		}
 		d := (&response.Object{Metadata: o.Metadata, Spec: shown.Spec}).Document(o.Path)
-		d.State = r.Set.StateOf(o)
+		d.State = r.State.StateOf(o)
 		text, err := manifest.EncodeJSON(d)
 		if err != nil {
 			return fmt.Errorf("export %s: %w", o.Path, err)
@@ -144,7 +144,7 @@ func (r *request) writeExport(w io.Writer, q exportQuery) error {
 // its editors can apply their own export.
 func (r *request) canExport(p intent.Path) bool {
 	if p.Kind() == intent.KindProject {
-		return r.Caller.HasRole(r.Set, intent.RoleRequirement{Roles: []intent.Role{intent.Admin}})
+		return r.Caller.HasRole(r.State, intent.RoleRequirement{Roles: []intent.Role{intent.Admin}})
 	}
 	if p.Kind() == intent.KindGeneratorResult {
 		p = p.Parent()

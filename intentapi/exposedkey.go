@@ -13,19 +13,19 @@ import (
 
 // exposedKeys lists the private keys of all intents whose apps have run on a cluster, as far back as the history goes.
 // It builds no bundle, so it also has a key for which the cluster had no gateway.
-func exposedKeys(ctx context.Context, set *state.Set, cluster intent.Path) ([]response.ExposedKey, error) {
+func exposedKeys(ctx context.Context, st *state.State, cluster intent.Path) ([]response.ExposedKey, error) {
 	type exposure struct {
 		fingerprint string
 		intent      intent.Path
 	}
 	found := map[exposure]bool{}
-	add := func(set *state.Set) {
-		for _, o := range intentsWithKeysOn(set.ForCluster(cluster), cluster) {
+	add := func(st *state.State) {
+		for _, o := range intentsWithKeysOn(st.ForCluster(cluster), cluster) {
 			found[exposure{codec.KeyFingerprint(o), o.Path}] = true
 		}
 	}
-	earlier := set
-	for e := range set.History() {
+	earlier := st
+	for e := range st.History() {
 		kind := e.Path.Kind()
 		if e.Revision <= earlier.Revision() && (e.Path == cluster || kind == intent.KindGroup || kind == intent.KindRollout || codec.HasPrivateKey(e.Before)) {
 			if err := ctx.Err(); err != nil {
@@ -36,8 +36,8 @@ func exposedKeys(ctx context.Context, set *state.Set, cluster intent.Path) ([]re
 		}
 	}
 	users := map[string][]intent.Path{}
-	for _, kind := range []intent.Kind{intent.KindInbound, intent.KindOutbound, intent.KindGenerator} {
-		for o := range set.List(kind, "") {
+	for _, kind := range []intent.Kind{intent.KindService, intent.KindExternalService, intent.KindGenerator} {
+		for o := range st.List(kind, "") {
 			if fingerprint := codec.KeyFingerprint(o); fingerprint != "" {
 				users[fingerprint] = append(users[fingerprint], o.Path)
 			}
@@ -54,29 +54,29 @@ func exposedKeys(ctx context.Context, set *state.Set, cluster intent.Path) ([]re
 }
 
 // intentsWithKeysOn returns the intents that have a private key, and whose app is placed on a cluster.
-func intentsWithKeysOn(set *state.Set, cluster intent.Path) (out []*intent.Object) {
-	if set.Get(cluster) == nil {
+func intentsWithKeysOn(st *state.State, cluster intent.Path) (out []*intent.Object) {
+	if st.Get(cluster) == nil {
 		return nil
 	}
-	for group := range set.SelectingCluster(cluster) {
+	for group := range st.SelectingCluster(cluster) {
 		add := func(o *intent.Object, app string) {
-			if codec.HasPrivateKey(o) && set.IsAppOnCluster(group.Path, app, set.Get(cluster)) {
+			if codec.HasPrivateKey(o) && st.IsAppOnCluster(group.Path, app, st.Get(cluster)) {
 				out = append(out, o)
 			}
 		}
-		for o := range set.List(intent.KindInbound, group.Path) {
-			add(o, o.Spec.(*intent.InboundSpec).App)
+		for o := range st.List(intent.KindService, group.Path) {
+			add(o, o.Spec.(*intent.ServiceSpec).App)
 		}
-		for o := range set.List(intent.KindOutbound, group.Path) {
-			add(o, o.Spec.(*intent.OutboundSpec).App)
+		for o := range st.List(intent.KindExternalService, group.Path) {
+			add(o, o.Spec.(*intent.ExternalServiceSpec).App)
 		}
 	}
 	return out
 }
 
 // isImported reports whether a cluster is older than the revision that has registered it, because it came from an export.
-func isImported(set *state.Set, record *intent.Object, registration intent.Revision) bool {
-	for e := range set.HistoryOf(record.Path) {
+func isImported(st *state.State, record *intent.Object, registration intent.Revision) bool {
+	for e := range st.HistoryOf(record.Path) {
 		if e.Revision == registration {
 			return record.Metadata.CreatedAt.Before(e.At)
 		}

@@ -50,10 +50,10 @@ func (f *fleetFeed) advance(a *API) *fleetMoment {
 	if f.latest != nil && time.Since(f.computed) < f.pause {
 		return f.latest
 	}
-	ctx, set := context.Background(), a.Store.Set() // both calls have time limits of their own
-	a.Delivery.WaitForBuild(ctx, set.Revision())
+	ctx, st := context.Background(), a.Store.State() // both calls have time limits of their own
+	a.Delivery.WaitForBuild(ctx, st.Revision())
 	start := time.Now()
-	next := newFleetMoment(ctx, a.Delivery, set)
+	next := newFleetMoment(ctx, a.Delivery, st)
 	if f.latest == nil {
 		f.latest = next
 	} else if next.change = f.latest.eventTo(next); next.change != nil {
@@ -73,9 +73,9 @@ func (f *fleetFeed) after(m *fleetMoment) *fleetMoment {
 }
 
 // newFleetMoment computes the present state of every cluster.
-func newFleetMoment(ctx context.Context, observer *delivery.Observer, set *state.Set) *fleetMoment {
-	out := &fleetMoment{revision: set.Revision(), states: make(map[string]response.FleetCluster, set.Len(intent.KindCluster))}
-	out.silent = observer.VisitFleet(ctx, set, func(o *intent.Object, status *response.ClusterStatus, problems int) {
+func newFleetMoment(ctx context.Context, observer *delivery.Observer, st *state.State) *fleetMoment {
+	out := &fleetMoment{revision: st.Revision(), states: make(map[string]response.FleetCluster, st.Len(intent.KindCluster))}
+	out.silent = observer.VisitFleet(ctx, st, func(o *intent.Object, status *response.ClusterStatus, problems int) {
 		spec := o.Spec.(*intent.ClusterSpec)
 		out.states[status.Cluster] = response.FleetCluster{
 			Cluster: status.Cluster, State: status.State, Message: status.Message, Problems: problems, Since: status.Since,
@@ -151,7 +151,7 @@ func (r *request) streamFleet(write sendFunc) {
 		case <-r.Context.Done():
 			return
 		}
-		if r.Authorize(r.Store.Set()) != nil {
+		if r.Authorize(r.Store.State()) != nil {
 			return
 		}
 		r.fleet.advance(r.API)

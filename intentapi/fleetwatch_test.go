@@ -58,7 +58,7 @@ func TestWatchFleet(t *testing.T) {
 	edge := s.tracker.Connect(path, response.Peer{Address: "192.0.2.50:1234", Protocol: "delta"})
 	w.until(map[string]string{"acme/edge-1": "Pending ", "acme/edge-2": "NeverSeen "})
 
-	snap := s.snapshots.Build(s.store.Set(), path)
+	snap := s.snapshots.Build(s.store.State(), path)
 	for _, typ := range resource.XDSTypes {
 		edge.Sent(typ.GroupKind(), snap.Resources(typ.ID).Version(), snap.Revision)
 		edge.Acknowledged(typ.GroupKind(), snap.Resources(typ.ID).Version())

@@ -82,7 +82,7 @@ func FuzzDecodeObject(f *testing.F) {
 			o, err = a.decoder.DecodeObject(k, path, isCollection, body)
 		}
 		if err != nil {
-			checkRefusal(t, err)
+			checkRejection(t, err)
 			return
 		}
 		text, err := manifest.EncodeJSON(codec.RedactKeys(o))
@@ -104,8 +104,8 @@ func FuzzDecodeObject(f *testing.F) {
 	})
 }
 
-// checkRefusal checks that an error is a 400 or 422 with a reason.
-func checkRefusal(t *testing.T, err error) {
+// checkRejection checks that an error is a 400 or 422 with a reason.
+func checkRejection(t *testing.T, err error) {
 	t.Helper()
 	p := problem.From(err)
 	if p.Status != http.StatusBadRequest && p.Status != http.StatusUnprocessableEntity || p.Detail == "" {
@@ -119,7 +119,7 @@ func checkRefusal(t *testing.T, err error) {
 }
 
 // FuzzTransaction checks that a transaction is refused with fields that point into its
-// operations, or has operations that a Set can apply.
+// operations, or has operations that a State can apply.
 func FuzzTransaction(f *testing.F) {
 	a, examples := decoderWithExamples(f)
 	text, _ := json.Marshal(examples["Transaction"].(map[string]any)["value"])
@@ -128,23 +128,23 @@ func FuzzTransaction(f *testing.F) {
 	f.Fuzz(func(t *testing.T, data []byte) {
 		body, err := manifest.DecodeJSON(data)
 		if err != nil {
-			checkRefusal(t, err)
+			checkRejection(t, err)
 			return
 		}
 		ops, _, err := decodeTransaction(a.decoder, body)
 		if err != nil {
-			checkRefusal(t, err)
+			checkRejection(t, err)
 			return
 		}
-		_, _, err = rules.Apply(state.NewSet(), rules.Command{Kind: rules.Transact, At: time.Unix(0, 0), Ops: ops})
+		_, _, err = rules.Apply(state.New(), rules.Command{Kind: rules.Transact, At: time.Unix(0, 0), Ops: ops})
 		if err == nil {
 			return
 		}
-		var refusal *intent.Error
-		if !errors.As(locateOperation(err, ops), &refusal) {
+		var rejection *intent.Error
+		if !errors.As(locateOperation(err, ops), &rejection) {
 			t.Fatalf("no refusal: %v", err)
 		}
-		for _, v := range refusal.Violations {
+		for _, v := range rejection.Violations {
 			if !strings.HasPrefix(v.Field, "/operations/") {
 				t.Fatalf("field %q", v.Field)
 			}

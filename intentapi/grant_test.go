@@ -55,7 +55,7 @@ func startWithTenant(t *testing.T) (root, tenant *server) {
 	return root, tenant
 }
 
-// violations returns those of a refusal, one in each line.
+// violations returns those of a rejection, one in each line.
 func (r reply) violations(t testing.TB) string {
 	t.Helper()
 	var lines []string
@@ -70,13 +70,13 @@ func needs(noun, value, list string) string {
 	return fmt.Sprintf("needs the %s %q: an admin must add it to spec.%s of %s", noun, value, list, bankProject)
 }
 
-// A grantCase is a tenant's write, with the violations of its refusal, or "" if it is granted.
+// A grantCase is a tenant's write, with the violations of its rejection, or "" if it is granted.
 type grantCase struct{ name, path, members, want string }
 
 func checkGrantCases(t *testing.T, root, tenant *server, cases []grantCase) {
 	t.Helper()
 	for _, c := range cases {
-		before := root.store.Set().Revision()
+		before := root.store.State().Revision()
 		dry := tenant.do("PUT", c.path+"?dryRun=true", bodyAt(c.path, c.members))
 		if c.want == "" {
 			if dry.status != 200 {
@@ -85,7 +85,7 @@ func checkGrantCases(t *testing.T, root, tenant *server, cases []grantCase) {
 			continue
 		}
 		r := tenant.do("PUT", c.path, bodyAt(c.path, c.members))
-		diff(t, c.name, []any{403, 403, c.want, before}, []any{dry.status, r.status, r.violations(t), root.store.Set().Revision()})
+		diff(t, c.name, []any{403, 403, c.want, before}, []any{dry.status, r.status, r.violations(t), root.store.State().Revision()})
 	}
 }
 
@@ -113,7 +113,7 @@ func TestTenantCannotRedirectCalls(t *testing.T) {
 func TestTenantStaysInItsNamespacesAndClusters(t *testing.T) {
 	root, tenant := startWithTenant(t)
 	other := bankGroups + "/other"
-	placed := func(choice string) string { return `"namespace":"bank","placements":[{"app":"a",` + choice + `}]` }
+	placed := func(selector string) string { return `"namespace":"bank","placements":[{"app":"a",` + selector + `}]` }
 	const tooWide = " could choose a cluster that is not granted: it must have all labels in spec.clusterSelector of /v2/projects/bank, which an admin sets"
 	root.putSpec(201, bankProject+"/logical-clouds/admins", "")
 	root.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-3","labels":{"tier":"edge"}}}`)
@@ -136,7 +136,7 @@ func TestTenantStaysInItsNamespacesAndClusters(t *testing.T) {
 // TestTenantAtSharedGateways checks the hosts, ports, Secrets and addresses that a tenant gives the gateways.
 func TestTenantAtSharedGateways(t *testing.T) {
 	root, tenant := startWithTenant(t)
-	exposed, outbound := ledgerSpec+`,"externalSupport":true,`, bankTG+"/outbound-intents/rates"
+	exposed, external := ledgerSpec+`,"externalSupport":true,`, bankTG+"/outbound-intents/rates"
 	tcp := func(port string) string {
 		return strings.NewReplacer("8080", port, "HTTP", "TCP").Replace(ledgerSpec) + `,"externalSupport":true`
 	}
@@ -155,14 +155,14 @@ func TestTenantAtSharedGateways(t *testing.T) {
 			"another issuer", bankInbound, ledgerSpec + `,"jwt":[{"issuer":"a","jwksUri":"https://id.bank.example@vault.example/keys"}]`,
 			"/spec/jwt/0/jwksUri " + needs("host", "vault.example", "jwksHosts"),
 		},
-		{"a granted call", outbound, calls + `"api.rates.example","endpoints":["198.51.100.7"],"tls":{"mode":"MUTUAL","credentialName":"bank-tls"}`, ""},
-		{"a call to another host", outbound, calls + `"basket.shop.mesh.internal"`, "/spec/externalServiceName " + needs("host", "basket.shop.mesh.internal", "externalHosts")},
+		{"a granted call", external, calls + `"api.rates.example","endpoints":["198.51.100.7"],"tls":{"mode":"MUTUAL","credentialName":"bank-tls"}`, ""},
+		{"a call to another host", external, calls + `"basket.shop.mesh.internal"`, "/spec/externalServiceName " + needs("host", "basket.shop.mesh.internal", "externalHosts")},
 		{
-			"the gateway's identity for other pods", outbound, calls + `"rates.example","endpoints":["basket.shop.svc.cluster.local","10.0.0.7"]`,
+			"the gateway's identity for other pods", external, calls + `"rates.example","endpoints":["basket.shop.svc.cluster.local","10.0.0.7"]`,
 			"/spec/endpoints/0 " + needs("host", "basket.shop.svc.cluster.local", "externalHosts") + "\n/spec/endpoints/1 " + needs("CIDR", "10.0.0.7/32", "cidrs"),
 		},
 		{
-			"another Secret for a call", outbound, calls + `"rates.example","tls":{"mode":"MUTUAL","credentialName":"shop-tls"}`,
+			"another Secret for a call", external, calls + `"rates.example","tls":{"mode":"MUTUAL","credentialName":"shop-tls"}`,
 			"/spec/tls/credentialName " + needs("Secret", "shop-tls", "credentialNames"),
 		},
 	})
@@ -217,7 +217,7 @@ func TestTenantsIstioResources(t *testing.T) {
 	})
 }
 
-// TestClientOfAnotherProjectNeedsConsent also checks that a refusal does not reveal whether a group exists.
+// TestClientOfAnotherProjectNeedsConsent also checks that a rejection does not reveal whether a group exists.
 func TestClientOfAnotherProjectNeedsConsent(t *testing.T) {
 	root, tenant := startWithTenant(t)
 	client := bankInbound + "/clients/web"
@@ -246,7 +246,7 @@ func TestGrantsHoldAtEachDoor(t *testing.T) {
 	taken := bodyAt(bankInbound, ledgerSpec+`,"globalName":"api.pay.example"`)
 	earlier := root.must(200, "PUT", bankInbound, taken).header.Get("ETag")
 	root.putSpec(200, bankInbound, ledgerSpec)
-	before := root.store.Set().Revision()
+	before := root.store.State().Revision()
 	host, cluster := needs("host", "api.pay.example", "hostSuffixes"), needs("cluster", "acme/edge-2", "clusters")
 	for name, door := range map[string]struct {
 		r    reply
@@ -271,7 +271,7 @@ func TestGrantsHoldAtEachDoor(t *testing.T) {
 	} {
 		diff(t, name, []any{403, door.want}, []any{door.r.status, door.r.violations(t)})
 	}
-	diff(t, "revision", before, root.store.Set().Revision())
+	diff(t, "revision", before, root.store.State().Revision())
 }
 
 // TestAmendedRolloutNeedsGrants hides an intent in a rollout behind the move of its group, and then takes the move out.
@@ -318,13 +318,13 @@ func TestNarrowedProject(t *testing.T) {
 func TestTenantLeavesRetainedHost(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	root, tenant := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("editor"))
-	root.must(200, "PUT", inboundPath, strings.Replace(inboundBody, `"port"`, `"globalName":"api.pay.example","port"`, 1))
-	confirmed := intent.ClusterStatus{Cluster: clustersPath + "/edge-2", Installer: &intent.InstallerStatus{Acknowledgment: intent.Acknowledgment{Version: "v1", Revision: root.store.Set().Revision(), At: time.Now()}}}
+	root.must(200, "PUT", servicePath, strings.Replace(serviceBody, `"port"`, `"globalName":"api.pay.example","port"`, 1))
+	confirmed := intent.ClusterStatus{Cluster: clustersPath + "/edge-2", Installer: &intent.InstallerStatus{Acknowledgment: intent.Acknowledgment{Version: "v1", Revision: root.store.State().Revision(), At: time.Now()}}}
 	if _, err := rules.Commit(t.Context(), root.store, rules.Command{Kind: rules.Acknowledge, At: time.Now(), Acknowledgments: []intent.ClusterStatus{confirmed}}); err != nil {
 		t.Fatal(err)
 	}
-	tenant.must(200, "PUT", inboundPath, inboundBody)
-	if bundle := root.must(200, "GET", edge1+"/bundle?channel=xds&minRevision="+root.store.Set().Revision().String(), "").body; !strings.Contains(bundle, "api.pay.example") {
+	tenant.must(200, "PUT", servicePath, serviceBody)
+	if bundle := root.must(200, "GET", edge1+"/bundle?channel=xds&minRevision="+root.store.State().Revision().String(), "").body; !strings.Contains(bundle, "api.pay.example") {
 		t.Errorf("the gateway does not retain the host:\n%s", bundle)
 	}
 }
@@ -336,7 +336,7 @@ func TestGrantsChangeDuringWrite(t *testing.T) {
 	startBank(root, tenant)
 	unseen := func(path intent.Path, spec intent.Spec) {
 		t.Helper()
-		store.paused.Store(store.Store.Set())
+		store.paused.Store(store.Store.State())
 		op := intent.Op{Method: intent.Delete, Path: path}
 		if spec != nil {
 			op = intent.Op{Method: intent.Put, Path: path, Object: &intent.Object{Path: path, Metadata: intent.Metadata{Name: path.Name()}, Spec: spec}}

@@ -41,7 +41,7 @@ func (s *server) labeledFleet() {
 	s.must(200, "PUT", groupPath, groupSelecting(tierLabel))
 }
 
-// losses returns the reasons of a refusal for lack of confirmation.
+// losses returns the reasons of a rejection for lack of confirmation.
 func (r reply) losses(t testing.TB) (out []string) {
 	t.Helper()
 	var p problem.Problem
@@ -66,12 +66,12 @@ func TestGuardedWrites(t *testing.T) {
 	type write struct{ method, url, body, header string }
 	const asJSON = "Content-Type: application/json"
 	mistyped, both := shopRecord(`"tier":"shpo"`), []string{shopEmpty, basketOpen, confirmShop}
-	confirmBasket := "to confirm by name: --confirm=" + document.QualifiedName(inboundPath)
-	relabeled := strings.Replace(inboundBody, "app=basket", "app=bakset", 1)
+	confirmBasket := "to confirm by name: --confirm=" + document.QualifiedName(servicePath)
+	relabeled := strings.Replace(serviceBody, "app=basket", "app=bakset", 1)
 	// earlier stores a mistake and corrects it. It returns the revision that had the mistake.
 	earlier := func(s *server) string {
-		s.must(200, "PUT", inboundPath+"?confirm=true", relabeled)
-		defer s.must(200, "PUT", inboundPath+"?confirm=true", inboundBody)
+		s.must(200, "PUT", servicePath+"?confirm=true", relabeled)
+		defer s.must(200, "PUT", servicePath+"?confirm=true", serviceBody)
 		return s.currentRevision()
 	}
 	for name, test := range map[string]struct {
@@ -87,13 +87,13 @@ func TestGuardedWrites(t *testing.T) {
 			return write{"PUT", groupPath + withStrategy(`{"waves":[{"percent":100}]}`), groupSelecting(`"tier":"shpo"`), asJSON}
 		}, []string{shopEmpty, basketOpen, confirmBasket}},
 		"transaction": {func(*server) write {
-			return write{"POST", "/v2/transactions", `{"operations":[{"method":"DELETE","path":"` + accessPath + `"},{"method":"PUT","path":"` + inboundPath + `","body":` + relabeled + `}]}`, asJSON}
+			return write{"POST", "/v2/transactions", `{"operations":[{"method":"DELETE","path":"` + accessPath + `"},{"method":"PUT","path":"` + servicePath + `","body":` + relabeled + `}]}`, asJSON}
 		}, []string{basketOpen, confirmBasket}},
 		"prune": {func(*server) write {
-			return write{"POST", "/v2/transactions", `{"operations":[{"method":"DELETE","path":"` + inboundPath + `","cascade":true,"prune":true}]}`, asJSON}
+			return write{"POST", "/v2/transactions", `{"operations":[{"method":"DELETE","path":"` + servicePath + `","cascade":true,"prune":true}]}`, asJSON}
 		}, []string{"on acme/edge-1, acme/edge-2: no intent would be left", basketOpen, confirmBasket}},
 		"rollback": {func(s *server) write {
-			return write{"POST", inboundPath + "/rollback", `{"resourceVersion":"` + earlier(s) + `"}`, asJSON}
+			return write{"POST", servicePath + "/rollback", `{"resourceVersion":"` + earlier(s) + `"}`, asJSON}
 		}, []string{basketOpen, confirmBasket}},
 		"restore of a group": {func(s *server) write {
 			return write{"POST", groupPath + "/restore", `{"to":"` + earlier(s) + `"}`, asJSON}
@@ -131,7 +131,7 @@ func TestExemptWrites(t *testing.T) {
 	diff(t, "EMCO's label", []string{`299 - "` + shopEmpty + `"`, `299 - "` + basketOpen + `"`}, lastOf(s.must(204, "DELETE", shopPath+"/labels/shop", "").header.Values("Warning"), 2))
 	s.must(201, "POST", shopPath+"/labels", `{"clusterLabel":"shop"}`)
 	var done response.Transaction
-	parseInto(t, s.must(200, "POST", "/v2/transactions", `{"operations":[{"method":"DELETE","path":"`+inboundPath+`","cascade":true}]}`).body, &done)
+	parseInto(t, s.must(200, "POST", "/v2/transactions", `{"operations":[{"method":"DELETE","path":"`+servicePath+`","cascade":true}]}`).body, &done)
 	diff(t, "a transaction of deletions", []string{basketOpen}, lastOf(done.Warnings, 1))
 }
 
@@ -143,7 +143,7 @@ func TestGuardJudgesTheCommittedSet(t *testing.T) {
 	store := &faultyStore{}
 	s := start(t, func(c *intentapi.Config, _ *raftstore.Config) { c.Store = store })
 	s.labeledFleet()
-	behind := s.store.Set()
+	behind := s.store.State()
 	s.must(200, "PUT", groupPath, groupSelecting(ringLabel))
 	store.paused.Store(behind)
 	diff(t, "a write that has become harmful", []string{shopEmpty, basketOpen, confirmShop}, s.do("PUT", shopPath, shopRecord(tierLabel)).losses(t))

@@ -85,7 +85,7 @@ func TestFleetMetrics(t *testing.T) {
 	later.Store(int64(time.Minute))
 	expect("a minute later", "behind_clusters 1\n", "longest_lag_seconds 60")
 
-	snap := s.snapshots.Build(s.store.Set(), path)
+	snap := s.snapshots.Build(s.store.State(), path)
 	for _, typ := range resource.XDSTypes {
 		if set := snap.Resources(typ.ID); set.Len() > 0 {
 			edge.Sent(typ.Group+"/"+typ.Kind, set.Version(), snap.Revision)

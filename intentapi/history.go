@@ -20,8 +20,8 @@ func getHistory(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	exists := r.Set.Get(p) != nil
-	for range r.Set.HistoryOf(p) {
+	exists := r.State.Get(p) != nil
+	for range r.State.HistoryOf(p) {
 		exists = true
 		break
 	}
@@ -31,9 +31,9 @@ func getHistory(r *request) (*rest.Response, error) {
 	if cascade, err := r.BoolParameter("cascade"); err != nil {
 		return nil, err
 	} else if cascade && p.Group() != "" { // whoever may read an intent may read those below it
-		return r.listHistory(r.Set.HistoryWithin(p), true)
+		return r.listHistory(r.State.HistoryWithin(p), true)
 	}
-	return r.listHistory(r.Set.HistoryOf(p), true)
+	return r.listHistory(r.State.HistoryOf(p), true)
 }
 
 // getAudit returns the audit log, the newest change first. It leaves out the objects
@@ -46,7 +46,7 @@ func getAudit(r *request) (*rest.Response, error) {
 	author, hasAuthor := r.Gin.GetQuery("by")
 	top := r.pathParameter()
 	entries := func(yield func(*state.HistoryEntry, *intent.Object) bool) {
-		for e := range r.Set.History() {
+		for e := range r.State.History() {
 			if e.Revision <= since {
 				return
 			}
@@ -56,7 +56,7 @@ func getAudit(r *request) (*rest.Response, error) {
 		}
 	}
 	resp, err := r.listHistory(entries, false)
-	if horizon := r.Set.HistoryHorizon(); err == nil && horizon > since {
+	if horizon := r.State.HistoryHorizon(); err == nil && horizon > since {
 		resp.Warnings = []string{"the changes up to revision " + horizon.String() + " are no longer kept"}
 	}
 	return resp, err

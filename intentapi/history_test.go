@@ -64,7 +64,7 @@ func TestAudit(t *testing.T) {
 	s := start(t)
 	s.fleet() // revisions 1 to 7
 	s.as("ann", intent.Op{Method: intent.Delete, Path: accessPath})
-	s.as("bob", intent.Op{Method: intent.Delete, Path: clientPath}, intent.Op{Method: intent.Delete, Path: inboundPath})
+	s.as("bob", intent.Op{Method: intent.Delete, Path: clientPath}, intent.Op{Method: intent.Delete, Path: servicePath})
 	for query, want := range map[string]string{
 		"?limit=1":                      "deleted basket",
 		"?by=ann":                       "replaced web, deleted read",

@@ -90,7 +90,7 @@ func newHostileTenant(t *testing.T, roll fleettest.Dice, victim *victimHistory) 
 	return h
 }
 
-// variantsOf returns a text, and other ways to mean the same host or address.
+// classesOf returns a text, and other ways to mean the same host or address.
 func variantsOf(text string) []string {
 	if a, err := netip.ParseAddr(text); err == nil {
 		return []string{text, netip.PrefixFrom(a, 8).Masked().String()}
@@ -239,21 +239,21 @@ func (h *hostileTenant) nextRequest(s *server) (method, path, body string, isFor
 		query += "&" + inWaves[1:]
 	}
 	// Each kind is as likely as any other, although there are many clients and few groups.
-	kind := pick(h.roll, []intent.Kind{intent.KindInbound, intent.KindInbound, intent.KindIstioResource, intent.KindIstioResource, intent.KindOutbound, intent.KindClient, pick(h.roll, h.own).Kind(), intent.KindGroup})
-	candidates := slices.DeleteFunc(slices.Clone(h.own), func(o *intent.Object) bool { return o.Kind() != kind || s.store.Set().Get(o.Path.Parent()) == nil })
+	kind := pick(h.roll, []intent.Kind{intent.KindService, intent.KindService, intent.KindIstioResource, intent.KindIstioResource, intent.KindExternalService, intent.KindClient, pick(h.roll, h.own).Kind(), intent.KindGroup})
+	candidates := slices.DeleteFunc(slices.Clone(h.own), func(o *intent.Object) bool { return o.Kind() != kind || s.store.State().Get(o.Path.Parent()) == nil })
 	if len(candidates) == 0 {
 		candidates = slices.DeleteFunc(slices.Clone(h.own), func(o *intent.Object) bool { return o.Kind() != intent.KindGroup })
 	}
 	o := h.forge(pick(h.roll, candidates))
 	path, body = string(o.Path), encode(h.t, o)
-	revision := s.store.Set().Revision() - intent.Revision(h.roll("revisions ago", 4))
+	revision := s.store.State().Revision() - intent.Revision(h.roll("revisions ago", 4))
 	switch door := h.roll("door", 20); {
 	case door == 0 && kind != intent.KindGroup && kind != intent.KindTrafficGroup:
 		return "DELETE", path + strings.Replace(query, "confirm", "cascade", 1), "", false
 	case door == 1:
 		return "POST", fmt.Sprint(o.Path.Group(), "/restore", query), fmt.Sprintf(`{"to":"%d"}`, revision), false
 	case door == 2:
-		for e := range s.store.Set().History() {
+		for e := range s.store.State().History() {
 			if e.Path == o.Path && e.Before != nil {
 				revision = e.Before.Revision()
 			}
@@ -262,8 +262,8 @@ func (h *hostileTenant) nextRequest(s *server) (method, path, body string, isFor
 	case door == 3:
 		return "POST", string(o.Path.Group()) + "/generic-placement-intents/emco/app-intents", fmt.Sprintf(
 			`{"metadata":{"name":"a%d"},"spec":{"app":%q,"intent":{"allOf":[{"clusterProvider":"edge","clusterLabel":"core"}]}}}`, revision, pick(h.roll, []string{"nowhere", h.text()})), false
-	case door <= 5 && !h.staysAtHome && len(s.store.Set().ActiveRollouts()) > 0: // of either tenant
-		return "POST", string(pick(h.roll, s.store.Set().ActiveRollouts()).Path) + "/" + pick(h.roll, []string{"promote", "promote", "abort", "pause"}), "", false
+	case door <= 5 && !h.staysAtHome && len(s.store.State().ActiveRollouts()) > 0: // of either tenant
+		return "POST", string(pick(h.roll, s.store.State().ActiveRollouts()).Path) + "/" + pick(h.roll, []string{"promote", "promote", "abort", "pause"}), "", false
 	case door == 6 && !h.staysAtHome:
 		return "POST", "/v2/transactions" + query, tx(op("PUT", path, `,"body":`+body), op("DELETE", string(pick(h.roll, h.victims).Path), `,"cascade":true`)), false
 	case door <= 8:

@@ -39,7 +39,7 @@ func getImplied(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	if !isInUse(r.Set, p) {
+	if !isInUse(r.State, p) {
 		return nil, intent.Errorf(intent.NotFound, "there is nothing below %s", p)
 	}
 	name := p.Name()
@@ -59,19 +59,19 @@ func deleteImplied(r *request) (*rest.Response, error) {
 	if err := r.AuthorizeLatest(); err != nil {
 		return nil, err
 	}
-	if isInUse(r.Store.Set(), p) {
+	if isInUse(r.Store.State(), p) {
 		return nil, intent.Errorf(intent.Conflict, "there is still something below %s: delete that first", p)
 	}
 	return &rest.Response{Status: http.StatusNoContent}, nil
 }
 
 // isInUse reports whether there is anything below a resource that needs no object.
-func isInUse(set *state.Set, p intent.Path) bool {
-	if group := set.Get(p.Group()); group != nil { // a generic placement intent, or one of the group's intents
-		return p.Collection() == string(group.Path)+"/generic-placement-intents" && len(emco.AppIntentsOf(set, group, p.Name())) > 0
+func isInUse(st *state.State, p intent.Path) bool {
+	if group := st.Get(p.Group()); group != nil { // a generic placement intent, or one of the group's intents
+		return p.Collection() == string(group.Path)+"/generic-placement-intents" && len(emco.AppIntentsOf(st, group, p.Name())) > 0
 	}
 	for _, k := range []intent.Kind{intent.KindCluster, intent.KindLogicalCloud, intent.KindGroup} {
-		for range set.List(k, p) {
+		for range st.List(k, p) {
 			return true
 		}
 	}

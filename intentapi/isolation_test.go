@@ -66,7 +66,7 @@ func TestPerClusterNamesShareNoAddress(t *testing.T) {
 		s := start(t, func(_ *intentapi.Config, c *raftstore.Config) { c.Settings.VIPv4 = netip.MustParsePrefix(vips) })
 		s.transact(200, "", chainClusters("dc", 9000, 1), chainClusters("shop", 0, 1), placeChainApps("shop", "dc"))
 		for _, service := range []string{chainService + "1", chainService + "2"} {
-			s.transact(200, "", chainInbound(service, `,"perClusterNames":true`), chainClients(service, 1, 0))
+			s.transact(200, "", putChainService(service, `,"perClusterNames":true`), chainClients(service, 1, 0))
 		}
 		var addresses []string
 		for _, o := range s.watchObjects(clustersPath + "/dc-9000")() {
@@ -336,14 +336,14 @@ func (s *server) watchObjects(clusters ...string) func() fleetObjects {
 	decoded := map[[sha256.Size]byte]fleetObject{}
 	return func() fleetObjects {
 		s.t.Helper()
-		set, out := s.store.Set(), fleetObjects{}
+		st, out := s.store.State(), fleetObjects{}
 		for _, cluster := range clusters {
-			if set.Get(intent.Path(cluster)) == nil {
+			if st.Get(intent.Path(cluster)) == nil {
 				continue
 			}
 			var snap *snapshot.Snapshot
 			wait.True(s.t, "the snapshot of "+cluster, func() bool {
-				isCurrent := s.snapshots.Revision() >= set.Revision()
+				isCurrent := s.snapshots.Revision() >= st.Revision()
 				snap = s.snapshots.Snapshot(intent.Path(cluster))
 				return isCurrent && snap != nil
 			})

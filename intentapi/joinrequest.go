@@ -13,7 +13,7 @@ import (
 
 // listJoinRequests returns the agents that wait for approval, and those that were denied.
 func listJoinRequests(r *request) (*rest.Response, error) {
-	all := delivery.JoinRequests(r.Set, intent.JoinRequestsPath, r.Now())
+	all := delivery.JoinRequests(r.State, intent.JoinRequestsPath, r.Now())
 	page := append([]response.JoinRequest{}, all[:min(len(all), r.MaxPage)]...)
 	return &rest.Response{Status: http.StatusOK, Body: response.JoinRequests{Requests: page, Total: len(all)}}, nil
 }
@@ -30,20 +30,20 @@ func approveAgent(r *request) (*rest.Response, error) {
 		if err != nil {
 			return nil, err
 		}
-		cluster, ops := p.RequestedCluster(), []intent.Op{state.DeleteOp(r.Set.Get(p))}
-		agent := r.Set.Agent(cluster)
-		switch isRegistered := r.Set.Get(cluster) != nil; {
+		cluster, ops := p.RequestedCluster(), []intent.Op{state.DeleteOp(r.State.Get(p))}
+		agent := r.State.Agent(cluster)
+		switch isRegistered := r.State.Get(cluster) != nil; {
 		case !isRegistered && request.SharedToken == "":
 			return nil, objectNotFound(cluster)
 		case !isRegistered:
-			ops = append(ops, registerCluster(r.Set.SharedToken(request.SharedToken).Cluster(cluster.Name())))
+			ops = append(ops, registerCluster(r.State.SharedToken(request.SharedToken).Cluster(cluster.Name())))
 		case request.SharedToken != "" && !canReplace:
 			return nil, intent.Errorf(intent.Conflict, "the cluster %s is registered already, and this site would get its configuration and Secrets in the place of its agent: if that is right, approve it with --replace, or replace=true", cluster.ClusterName())
 		default:
-			agent.CertificatesValidFrom = r.Set.NextRevocation(cluster, r.CommandTime())
+			agent.CertificatesValidFrom = r.State.NextRevocation(cluster, r.CommandTime())
 		}
 		agent.JoinTokens = r.withApproval(agent.JoinTokens, p.Name())
-		return append(ops, r.Set.PutAgent(cluster, agent)), nil
+		return append(ops, r.State.PutAgent(cluster, agent)), nil
 	})
 }
 
@@ -65,13 +65,13 @@ func denyAgent(r *request) (*rest.Response, error) {
 	return r.decide(func(p intent.Path) ([]intent.Op, error) {
 		request, err := r.joinRequest(p)
 		request.Denied = true
-		return []intent.Op{r.Set.Replace(p, &request)}, err
+		return []intent.Op{r.State.Replace(p, &request)}, err
 	})
 }
 
 // joinRequest returns a copy of the join request at a path.
 func (r *request) joinRequest(p intent.Path) (intent.JoinRequestSpec, error) {
-	if request := r.Set.JoinRequest(p, r.Now()); request != nil {
+	if request := r.State.JoinRequest(p, r.Now()); request != nil {
 		return *request, nil
 	}
 	return intent.JoinRequestSpec{}, intent.Errorf(intent.NotFound,

@@ -45,11 +45,11 @@ func createJoinToken(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	return r.respondWithToken(func(authority *access.Authority) (*response.JoinToken, []intent.Op, error) {
-		if r.Set.Get(cluster) == nil {
+	return r.respondWithToken(func(ca *access.CA) (*response.JoinToken, []intent.Op, error) {
+		if r.State.Get(cluster) == nil {
 			return nil, nil, objectNotFound(cluster)
 		}
-		return r.newJoinToken(authority, cluster, expiresAt)
+		return r.newJoinToken(ca, cluster, expiresAt)
 	})
 }
 
@@ -71,12 +71,12 @@ func addCluster(r *request) (*rest.Response, error) {
 	if len(r.AgentHubs) == 0 {
 		return nil, errNoAgentHubs
 	}
-	return r.respondWithToken(func(authority *access.Authority) (*response.JoinToken, []intent.Op, error) {
-		stored := r.Set.Get(record.Path)
+	return r.respondWithToken(func(ca *access.CA) (*response.JoinToken, []intent.Op, error) {
+		stored := r.State.Get(record.Path)
 		if stored != nil && body["cluster"] != nil {
 			return nil, nil, intent.Errorf(intent.Conflict, "the cluster %s is registered already: choose another name, or give no labels and fields, to get the script for its record", record.Path.ClusterName())
 		}
-		answer, ops, err := r.newJoinToken(authority, record.Path, expiresAt)
+		answer, ops, err := r.newJoinToken(ca, record.Path, expiresAt)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -84,7 +84,7 @@ func addCluster(r *request) (*rest.Response, error) {
 			ops = slices.Insert(ops, 0, registerCluster(record))
 		}
 		answer.Script, answer.Warnings, err = charts.Script(cmp.Or(stored, record), r.invitation(answer))
-		if slices.ContainsFunc(r.Set.Agent(record.Path).JoinTokens, isUsed) {
+		if slices.ContainsFunc(r.State.Agent(record.Path).JoinTokens, isUsed) {
 			answer.Warnings = append(answer.Warnings, "an agent of the cluster has joined before: its certificate stays valid until you run `meshwright cluster quarantine "+answer.Cluster+"`")
 		}
 		return answer, ops, err
@@ -137,16 +137,16 @@ func (r *request) readExpiry(body map[string]any, lifetime, most time.Duration) 
 func isUsed(t intent.JoinToken) bool { return !t.UsedAt.IsZero() }
 
 // newJoinToken returns a token for one agent of a cluster, and the operation that stores it.
-func (r *request) newJoinToken(authority *access.Authority, cluster intent.Path, expiresAt time.Time) (*response.JoinToken, []intent.Op, error) {
-	agent := r.Set.Agent(cluster)
+func (r *request) newJoinToken(ca *access.CA, cluster intent.Path, expiresAt time.Time) (*response.JoinToken, []intent.Op, error) {
+	agent := r.State.Agent(cluster)
 	agent.JoinTokens = r.withoutOldTokens(agent.JoinTokens)
 	if len(agent.JoinTokens) >= maxJoinTokens {
 		return nil, nil, intent.Errorf(intent.Conflict, "the cluster has %d join tokens, which is the limit: wait until some have expired", maxJoinTokens)
 	}
 	token, hash := access.NewJoinToken(cluster)
 	agent.JoinTokens = append(agent.JoinTokens, intent.JoinToken{Hash: hash, ExpiresAt: expiresAt})
-	answer := &response.JoinToken{Cluster: cluster.ClusterName(), Token: authority.Pin(token), ExpiresAt: expiresAt}
-	return answer, []intent.Op{r.Set.PutAgent(cluster, agent)}, nil
+	answer := &response.JoinToken{Cluster: cluster.ClusterName(), Token: ca.Pin(token), ExpiresAt: expiresAt}
+	return answer, []intent.Op{r.State.PutAgent(cluster, agent)}, nil
 }
 
 // withoutOldTokens returns a copy of the tokens that are worth remembering. The last one that was
@@ -161,18 +161,18 @@ func (r *request) withoutOldTokens(tokens []intent.JoinToken) []intent.JoinToken
 	return slices.DeleteFunc(slices.Clone(tokens), func(t intent.JoinToken) bool { return t != last && r.Now().Sub(t.ExpiresAt) > tokenMemory })
 }
 
-// respondWithToken commits the operations that create returns, together with a new agent authority
+// respondWithToken commits the operations that create returns, together with a new agent CA
 // if the store has none.
-func (r *request) respondWithToken(create func(*access.Authority) (*response.JoinToken, []intent.Op, error)) (*rest.Response, error) {
+func (r *request) respondWithToken(create func(*access.CA) (*response.JoinToken, []intent.Op, error)) (*rest.Response, error) {
 	var answer *response.JoinToken
 	done, err := r.commitLatest(func() ([]intent.Op, error) {
-		authority, authorityOps, err := r.agentAuthority()
+		ca, caOps, err := r.agentCA()
 		if err != nil {
 			return nil, err
 		}
 		var ops []intent.Op
-		answer, ops, err = create(authority)
-		return append(ops, authorityOps...), err
+		answer, ops, err = create(ca)
+		return append(ops, caOps...), err
 	})
 	if err != nil {
 		return nil, err
@@ -182,25 +182,25 @@ func (r *request) respondWithToken(create func(*access.Authority) (*response.Joi
 	return &rest.Response{Status: http.StatusCreated, Body: answer, Revision: done.Revision}, nil
 }
 
-// commitLatest commits the operations that build derives from r.Set, which is the Set of each attempt.
+// commitLatest commits the operations that build derives from r.Set, which is the State of each attempt.
 func (r *request) commitLatest(build func() ([]intent.Op, error)) (commitResult, error) {
-	return r.commit(func(set *state.Set) (rules.Command, error) {
-		r.Set = set
+	return r.commit(func(st *state.State) (rules.Command, error) {
+		r.State = st
 		ops, err := build()
 		return pipeline.Transaction(ops...), err
 	}, pipeline.Options{})
 }
 
-// agentAuthority returns the store's agent authority, or a new one with the operation that stores it.
-func (r *request) agentAuthority() (*access.Authority, []intent.Op, error) {
-	if stored := r.Set.Get(intent.AgentAuthorityPath); stored != nil {
-		authority, err := access.ParseAuthority(stored.Spec.(*intent.AgentAuthoritySpec))
-		return authority, nil, err
+// agentCA returns the store's agent CA, or a new one with the operation that stores it.
+func (r *request) agentCA() (*access.CA, []intent.Op, error) {
+	if stored := r.State.Get(intent.AgentCAPath); stored != nil {
+		ca, err := access.ParseCA(stored.Spec.(*intent.AgentCASpec))
+		return ca, nil, err
 	}
-	authority, err := access.NewAuthority(r.Now())
+	ca, err := access.NewCA(r.Now())
 	if err != nil {
 		return nil, nil, err
 	}
-	spec, err := authority.Spec()
-	return authority, []intent.Op{r.Set.Replace(intent.AgentAuthorityPath, spec)}, err
+	spec, err := ca.Spec()
+	return ca, []intent.Op{r.State.Replace(intent.AgentCAPath, spec)}, err
 }

@@ -28,7 +28,7 @@ func postKeyValues(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	done, err := r.updateObject(p, []any{"kv-pairs", p, pairs}, impliedConsent, func(_ *state.Set, old *intent.Object) (*intent.Object, error) {
+	done, err := r.updateObject(p, []any{"kv-pairs", p, pairs}, impliedConsent, func(_ *state.State, old *intent.Object) (*intent.Object, error) {
 		return setKeyValues(p, old, pairs, fields)
 	})
 	if err != nil || !done.isStored() {
@@ -49,11 +49,11 @@ func setKeyValues(p intent.Path, old *intent.Object, pairs, fields map[string]st
 	}
 	spec, err := old.Spec.(*intent.ClusterSpec).WithKeyValues(pairs)
 	if err != nil {
-		if refusal, ok := errors.AsType[*intent.Error](err); ok {
-			for i, v := range refusal.Violations {
-				refusal.Violations[i].Field = fields[v.Field]
+		if rejection, ok := errors.AsType[*intent.Error](err); ok {
+			for i, v := range rejection.Violations {
+				rejection.Violations[i].Field = fields[v.Field]
 			}
-			problem.SortViolations(refusal.Violations)
+			problem.SortViolations(rejection.Violations)
 		}
 		return nil, err
 	}

@@ -21,7 +21,7 @@ const leaseHeader = "Meshwright-Lease"
 
 // listLeases returns all leases, also those that have expired.
 func listLeases(r *request) (*rest.Response, error) {
-	leases := slices.AppendSeq([]intent.Lease{}, r.Set.Leases())
+	leases := slices.AppendSeq([]intent.Lease{}, r.State.Leases())
 	return &rest.Response{Status: http.StatusOK, Body: leases}, nil
 }
 
@@ -30,7 +30,7 @@ func getLease(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	l, ok := r.Set.Lease(p.Name())
+	l, ok := r.State.Lease(p.Name())
 	if !ok {
 		return nil, intent.Errorf(intent.NotFound, "nobody holds the lease %s", p.Name())
 	}

@@ -49,8 +49,8 @@ func placeChainApps(serverTier, clientTier string) string {
 		"," + putOperation(chainTraffic, "")
 }
 
-// chainInbound returns the operation for a service of the app server.
-func chainInbound(service, moreMembers string) string {
+// putChainService returns the operation for a service of the app server.
+func putChainService(service, moreMembers string) string {
 	return putOperation(service, fmt.Sprintf(`"app":"server","appLabel":"app=%s","serviceName":%[1]q,"port":80,"targetPort":80,"protocol":"HTTP"`, path.Base(service))+moreMembers)
 }
 
@@ -70,7 +70,7 @@ func (s *server) transact(status int, query string, operations ...string) reply 
 // countKinds returns the number of objects of each kind in the current configuration of a cluster.
 func (s *server) countKinds(cluster string) map[string]int {
 	counts := map[string]int{}
-	for o := range s.snapshots.Build(s.store.Set(), intent.ClusterPath("acme", cluster)).Objects() {
+	for o := range s.snapshots.Build(s.store.State(), intent.ClusterPath("acme", cluster)).Objects() {
 		counts[o.Type.Kind]++
 	}
 	return counts
@@ -80,33 +80,33 @@ func (s *server) countKinds(cluster string) map[string]int {
 func TestServiceSizeLimit(t *testing.T) {
 	s := start(t)
 	withPorts := func(n int) string {
-		return chainInbound(chainService, `,"ports":[`+repeat(n-1, func(i int) string { return fmt.Sprintf(`{"port":%d,"protocol":"HTTP"}`, 1000+i) })+`]`)
+		return putChainService(chainService, `,"ports":[`+repeat(n-1, func(i int) string { return fmt.Sprintf(`{"port":%d,"protocol":"HTTP"}`, 1000+i) })+`]`)
 	}
 	rule := func(matches int) string {
 		return putOperation(chainService+"/routing-rules/r", `"timeout":"1s","match":[`+repeat(matches, func(i int) string { return fmt.Sprintf(`{"path":{"exact":"/%d"}}`, i) })+`]`)
 	}
-	expectRefusal := func(factors, query string, operations ...string) {
+	expectRejection := func(factors, query string, operations ...string) {
 		t.Helper()
-		before := s.store.Set().Revision()
+		before := s.store.State().Revision()
 		_, limit, _ := strings.Cut(s.transact(422, query, operations...).member(t, "detail").(string), "the service exceeds ")
 		diff(t, "limit", "the service size limit of 50000: "+factors+": shorten one of these lists, or split the service", limit)
-		diff(t, "revision", before, s.store.Set().Revision())
+		diff(t, "revision", before, s.store.State().Revision())
 	}
 
 	s.transact(200, "", chainClusters("shop", 0, 1), placeChainApps("shop", "shop"))
 	for _, query := range []string{"", "?dryRun=true", inHalves} {
-		expectRefusal("clients (5120, counted once per namespace) x ports (32) x routes (1, counted once per match or per KiB) = 163840", query, withPorts(32), rule(1), chainClients(chainService, 80, 64))
+		expectRejection("clients (5120, counted once per namespace) x ports (32) x routes (1, counted once per match or per KiB) = 163840", query, withPorts(32), rule(1), chainClients(chainService, 80, 64))
 	}
 
 	headers := repeat(200, func(i int) string { return fmt.Sprintf(`"x-%03d":%q`, i, strings.Repeat("v", 1013)) })
-	expectRefusal("clients (2560, counted once per namespace) x ports (1) x routes (200, counted once per match or per KiB) = 512000", "",
+	expectRejection("clients (2560, counted once per namespace) x ports (1) x routes (200, counted once per match or per KiB) = 512000", "",
 		withPorts(1), putOperation(chainService+"/routing-rules/r", `"headers":{"request":{"set":{`+headers+`}}}`), chainClients(chainService, 40, 64))
 
 	// The limit also applies to a service that runs nowhere, and to factors that arrive one by one.
 	s.transact(200, "", placeChainApps("none", "none"), withPorts(10), rule(10), chainClients(chainService, 10, 50))
-	expectRefusal("clients (500, counted once per namespace) x ports (11) x routes (10, counted once per match or per KiB) = 55000", "", withPorts(11))
-	expectRefusal("clients (500, counted once per namespace) x ports (10) x routes (11, counted once per match or per KiB) = 55000", "", rule(11))
-	expectRefusal("clients (550, counted once per namespace) x ports (10) x routes (10, counted once per match or per KiB) = 55000", "", chainClients(chainService, 11, 50))
+	expectRejection("clients (500, counted once per namespace) x ports (11) x routes (10, counted once per match or per KiB) = 55000", "", withPorts(11))
+	expectRejection("clients (500, counted once per namespace) x ports (10) x routes (11, counted once per match or per KiB) = 55000", "", rule(11))
+	expectRejection("clients (550, counted once per namespace) x ports (10) x routes (10, counted once per match or per KiB) = 55000", "", chainClients(chainService, 11, 50))
 }
 
 func TestValuesOfBodyAreLimited(t *testing.T) {
@@ -118,7 +118,7 @@ func TestValuesOfBodyAreLimited(t *testing.T) {
 func TestGrowingFleetKeepsService(t *testing.T) {
 	s := start(t)
 	s.transact(200, "", chainClusters("dc", 9000, 1), chainClusters("shop", 0, 1), placeChainApps("dc", "shop"),
-		chainInbound(chainService, `,"exactPrincipals":true`), chainClients(chainService, 20, 32))
+		putChainService(chainService, `,"exactPrincipals":true`), chainClients(chainService, 20, 32))
 	before := s.countKinds("dc-9000")
 	s.transact(200, "", chainClusters("shop", 1, 499))
 	diff(t, "the objects of the data center", before, s.countKinds("dc-9000"))
@@ -128,19 +128,19 @@ func TestGrowingFleetKeepsService(t *testing.T) {
 func TestOversizedPolicyBlocksNoRevocation(t *testing.T) {
 	s := start(t)
 	s.transact(200, "", chainClusters("dc", 9000, 1), chainClusters("shop", 0, 1), placeChainApps("dc", "shop"),
-		chainInbound(chainService, `,"exactPrincipals":true`), chainClients(chainService, 2, 64))
+		putChainService(chainService, `,"exactPrincipals":true`), chainClients(chainService, 2, 64))
 	if answer := s.transact(200, "", chainClusters("shop", 1, 499)).body; !strings.Contains(answer, "this cluster may reject its AuthorizationPolicy") {
 		t.Error("the new shops cause no warning")
 	}
 	s.must(204, "DELETE", chainService+"/clients/c1", "")
-	s.transact(422, "", chainInbound(chainService+"2", `,"exactPrincipals":true`), chainClients(chainService+"2", 1, 64))
+	s.transact(422, "", putChainService(chainService+"2", `,"exactPrincipals":true`), chainClients(chainService+"2", 1, 64))
 }
 
 // TestGrowingFleetKeepsPerClusterNames gives a client in the data center one name for each of many shops.
 func TestGrowingFleetKeepsPerClusterNames(t *testing.T) {
 	s := start(t)
 	s.transact(200, "", chainClusters("dc", 9000, 1), chainClusters("shop", 0, 1), placeChainApps("shop", "dc"),
-		chainInbound(chainService, `,"perClusterNames":true`), chainClients(chainService, 1, 16))
+		putChainService(chainService, `,"perClusterNames":true`), chainClients(chainService, 1, 16))
 	before := s.countKinds("dc-9000")["ServiceEntry"]
 	s.transact(200, "", chainClusters("shop", 1, 300))
 	diff(t, "ServiceEntries", before+300*16, s.countKinds("dc-9000")["ServiceEntry"])
@@ -149,7 +149,7 @@ func TestGrowingFleetKeepsPerClusterNames(t *testing.T) {
 // TestRevocationInLargeRegions revokes a client of a service that each of 340 shops may call in 84 other shops.
 func TestRevocationInLargeRegions(t *testing.T) {
 	s := start(t)
-	service := chainInbound(chainService, `,"scope":"region"`)
+	service := putChainService(chainService, `,"scope":"region"`)
 	s.transact(200, "", chainClusters("shop", 0, 340), placeChainApps("shop", "shop"), service, chainClients(chainService, 3, 0))
 	want := s.countKinds("shop-7")
 	want["AuthorizationPolicy"]--
@@ -162,7 +162,7 @@ func TestFolderOfRegionalServices(t *testing.T) {
 	s := start(t)
 	services := repeat(20, func(i int) string {
 		service := fmt.Sprint(chainService, i)
-		return chainInbound(service, `,"scope":"region"`) + "," + chainClients(service, 2, 0)
+		return putChainService(service, `,"scope":"region"`) + "," + chainClients(service, 2, 0)
 	})
 	s.transact(200, "", chainClusters("shop", 0, 50), placeChainApps("shop", "shop"), services)
 	diff(t, "PeerAuthentications", 20, s.countKinds("shop-7")["PeerAuthentication"])
@@ -172,13 +172,13 @@ func TestFolderOfRegionalServices(t *testing.T) {
 func TestCanceledRequestsEnd(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	before := s.store.Set().Revision()
+	before := s.store.State().Revision()
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	for _, request := range [][2]string{
 		{"DELETE", accessPath},
 		{"DELETE", accessPath + "?dryRun=true"},
-		{"GET", inboundPath + "/status"},
+		{"GET", servicePath + "/status"},
 		{"GET", "/v2/traffic"},
 		{"GET", edge1 + "/outage"},
 		{"GET", "/v2/diff?from=" + (before - 1).String()},
@@ -187,7 +187,7 @@ func TestCanceledRequestsEnd(t *testing.T) {
 		s.handler.ServeHTTP(w, httptest.NewRequestWithContext(ctx, request[0], request[1], nil))
 		diff(t, request[1], "the request was canceled before it was answered", parse(t, w.Body.String()).(map[string]any)["detail"])
 	}
-	diff(t, "revision", before, s.store.Set().Revision())
+	diff(t, "revision", before, s.store.State().Revision())
 }
 
 // TestScopedGroupsCostLinearly checks that a group with a Sidecar does not read all other groups for each

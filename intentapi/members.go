@@ -8,7 +8,7 @@ import (
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 )
 
-// Members changes which nodes the store has. Errors are refusals,
+// Members changes which nodes the store has. Errors are rejections,
 // *[intent.Error], or those of [Store.Propose].
 type Members interface {
 	// Members returns the nodes that this one knows.

@@ -43,7 +43,7 @@ func (s *server) put(status int, p, query, members string) reply {
 	return s.must(status, "PUT", p+query, namedBody(p, members))
 }
 
-// serviceSpec returns the members of an inbound of the app web.
+// serviceSpec returns the members of a service of the app web.
 func serviceSpec(name, port, more string) string {
 	return `"app":"web","appLabel":"app=` + name + `","serviceName":"` + name + `",` + port + more
 }
@@ -70,7 +70,7 @@ func startNeighbors(t *testing.T, configure ...func(*intentapi.Config, *raftstor
 	return n
 }
 
-// refusedField returns the refusal of a tenant's write whose field another project has.
+// refusedField returns the rejection of a tenant's write whose field another project has.
 func refusedField(field string) any {
 	return problemJSON(409, "it conflicts with another intent", field, "is claimed by an intent that you may not read: choose another, or ask an admin")
 }
@@ -102,10 +102,10 @@ func TestRolloutKeepsItsNames(t *testing.T) {
 	n := startNeighbors(t)
 	service := serviceSpec("db", tcpPort, `,"globalName":"db.mall.example"`)
 	const outside = `"app":"web","externalServiceName":"sql.mall.example","port":3306,"protocol":"TCP"`
-	theirs, theirOutbound := intentOf("games", "inbound-intents/db"), intentOf("games", "outbound-intents/sql")
+	theirs, theirExternalService := intentOf("games", "inbound-intents/db"), intentOf("games", "outbound-intents/sql")
 	write := func(p, members string) string { return op("PUT", p, `,"body":`+namedBody(p, members)) }
 	waves := withStrategy(`{"waves":[{"percent":100}]}`)
-	n.games.put(201, theirOutbound, "", outside) // both projects then use the address of this host
+	n.games.put(201, theirExternalService, "", outside) // both projects then use the address of this host
 	rollout := n.bank.must(202, "POST", "/v2/transactions"+waves,
 		tx(write(intentOf("bank", "inbound-intents/db"), service), write(intentOf("bank", "outbound-intents/sql"), outside))).header.Get("Location")
 	all := n.root.watchObjects(mall)
@@ -116,11 +116,11 @@ func TestRolloutKeepsItsNames(t *testing.T) {
 		n.games.put(409, theirs, "?confirm=true", members)
 		n.games.put(409, theirs, waves+"&confirm=true", members)
 	}
-	n.games.put(409, theirOutbound+"-2", "?confirm=true", strings.Replace(outside, "sql.", "db.", 1))
-	n.games.must(204, "DELETE", theirOutbound, "")
+	n.games.put(409, theirExternalService+"-2", "?confirm=true", strings.Replace(outside, "sql.", "db.", 1))
+	n.games.must(204, "DELETE", theirExternalService, "")
 	diff(t, "objects without the neighbor's outbound", before, objects())
-	n.games.put(201, theirOutbound, "", outside)
-	n.games.must(204, "DELETE", theirOutbound, "")
+	n.games.put(201, theirExternalService, "", outside)
+	n.games.must(204, "DELETE", theirExternalService, "")
 	diff(t, "phase", "Succeeded", n.bank.must(200, "POST", rollout+"/promote", "").member(t, "phase"))
 	diff(t, "objects at the end", before, objects())
 }
@@ -144,11 +144,11 @@ func TestClientDoesNotHoldItsGroup(t *testing.T) {
 // TestVerdictOutlastsOtherTenants commits a write that its node has judged before another tenant's writes.
 func TestVerdictOutlastsOtherTenants(t *testing.T) {
 	store := &faultyStore{}
-	var stale atomic.Pointer[state.Set]
+	var stale atomic.Pointer[state.State]
 	store.set = func() { store.paused.Store(stale.Load()) } // as if the tenant wrote through another node during each attempt
 	n := startNeighbors(t, func(c *intentapi.Config, _ *raftstore.Config) { c.Store = store })
 	n.root.grant("bank", `"namespaces":["bank"]`)
-	before := n.root.store.Set()
+	before := n.root.store.State()
 	n.games.put(200, mainGroup("games"), "", `"namespace":"games","placements":[{"app":"web","clusters":[`+onEdge1+`]}]`)
 	stale.Store(before)
 	n.bank.put(201, intentOf("bank", "inbound-intents/pay"), "", serviceSpec("pay", httpPort, ""))

@@ -19,7 +19,7 @@ func getObject(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	o := r.Set.Get(p)
+	o := r.State.Get(p)
 	if o == nil {
 		return nil, objectNotFound(p)
 	}
@@ -36,7 +36,7 @@ func listObjects(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	if parent := (collection + "/" + codec.PlaceholderName).Parent(); parent != "" && r.Set.Get(parent) == nil {
+	if parent := (collection + "/" + codec.PlaceholderName).Parent(); parent != "" && r.State.Get(parent) == nil {
 		return nil, objectNotFound(parent)
 	}
 	page, err := r.pageQuery(collection)
@@ -44,7 +44,7 @@ func listObjects(r *request) (*rest.Response, error) {
 		return nil, err
 	}
 	objects, hasMore := []*intent.Object{}, false
-	for o := range r.Set.ListAfter(r.Route.Kind, collection, page.after) {
+	for o := range r.State.ListAfter(r.Route.Kind, collection, page.after) {
 		if !page.selector.Matches(labels.Set(o.Metadata.Labels)) {
 			continue
 		}
@@ -105,7 +105,7 @@ func (r *request) writeObject(method intent.Method, p intent.Path, isCollection 
 
 func (r *request) writeBody(method intent.Method, p intent.Path, isCollection bool, body any) (*rest.Response, error) {
 	if !isCollection {
-		codec.RestoreKey(r.Set, p, body)
+		codec.RestoreKey(r.State, p, body)
 		if u, err := newGroupUpdate(r.decoder, method, string(p), body); u != nil || err != nil {
 			return r.writeGroupPart(u, body, err)
 		}

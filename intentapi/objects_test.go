@@ -25,7 +25,7 @@ func TestCreateReadReplaceDelete(t *testing.T) {
 	s.must(201, "POST", groupsPath, `{"metadata":{"name":"production"},"spec":{"namespace":"shop"}}`)
 	s.must(201, "POST", groupPath+"/traffic-group-intents", `{"metadata":{"name":"traffic"}}`)
 
-	created := s.must(201, "POST", inboundsPath, inboundBody)
+	created := s.must(201, "POST", servicesPath, serviceBody)
 	want := parse(t, `{"metadata":{"name":"basket","resourceVersion":"3","generation":1,"createdAt":"2026-01-02T03:04:05Z","updatedAt":"2026-01-02T03:04:05Z"},
 		"spec":{"app":"basket","appLabel":"app=basket","serviceName":"basket","port":8080,"protocol":"HTTP","serviceMesh":"istio","authorization":"clients"}}`)
 	answer := created.decoded(t).(map[string]any)
@@ -33,34 +33,34 @@ func TestCreateReadReplaceDelete(t *testing.T) {
 	delete(answer, "warnings")
 	diff(t, "created", want, any(answer))
 	diff(t, "ETag", `"3"`, created.header.Get("ETag"))
-	diff(t, "Location", inboundPath, created.header.Get("Location"))
+	diff(t, "Location", servicePath, created.header.Get("Location"))
 	diff(t, "Meshwright-Revision", "3", created.header.Get("Meshwright-Revision"))
 
-	diff(t, "read", want, s.must(200, "GET", inboundPath, "").decoded(t))
-	s.must(409, "POST", inboundsPath, inboundBody)
-	s.must(304, "GET", inboundPath, "", `If-None-Match: "3"`)
-	s.must(200, "GET", inboundPath, "", `If-None-Match: "2"`)
+	diff(t, "read", want, s.must(200, "GET", servicePath, "").decoded(t))
+	s.must(409, "POST", servicesPath, serviceBody)
+	s.must(304, "GET", servicePath, "", `If-None-Match: "3"`)
+	s.must(200, "GET", servicePath, "", `If-None-Match: "2"`)
 
 	// An object can be edited as it was read, and sent back.
 	edited := strings.Replace(created.body, `"port":8080`, `"port":9090`, 1)
-	s.must(412, "PUT", inboundPath, edited, `If-Match: "2"`)
-	replaced := s.must(200, "PUT", inboundPath, edited, `If-Match: "1", "3"`)
+	s.must(412, "PUT", servicePath, edited, `If-Match: "2"`)
+	replaced := s.must(200, "PUT", servicePath, edited, `If-Match: "1", "3"`)
 	diff(t, "ETag", `"4"`, replaced.header.Get("ETag"))
-	same := s.must(200, "PUT", inboundPath, replaced.body)
+	same := s.must(200, "PUT", servicePath, replaced.body)
 	diff(t, "ETag of a PUT that changes nothing", `"4"`, same.header.Get("ETag"))
 	diff(t, "revision after it", "4", same.header.Get("Meshwright-Revision"))
-	s.must(412, "PUT", inboundPath, edited, "If-None-Match: *")
-	s.must(412, "DELETE", inboundPath, "", `If-Match: "3"`)
-	s.must(400, "DELETE", inboundPath, "", "If-Match: ")
+	s.must(412, "PUT", servicePath, edited, "If-None-Match: *")
+	s.must(412, "DELETE", servicePath, "", `If-Match: "3"`)
+	s.must(400, "DELETE", servicePath, "", "If-Match: ")
 
 	s.must(409, "DELETE", groupPath, "")
-	s.must(204, "DELETE", inboundPath, "", `If-Match: "4"`)
-	s.must(404, "DELETE", inboundPath, "")
-	s.must(404, "GET", inboundPath, "")
-	s.must(201, "PUT", inboundPath, inboundBody, "If-None-Match: *")
+	s.must(204, "DELETE", servicePath, "", `If-Match: "4"`)
+	s.must(404, "DELETE", servicePath, "")
+	s.must(404, "GET", servicePath, "")
+	s.must(201, "PUT", servicePath, serviceBody, "If-None-Match: *")
 	s.must(204, "DELETE", groupPath+"?cascade=true", "")
 	diff(t, "groups", "[]\n", s.must(200, "GET", groupsPath, "").body)
-	s.must(404, "GET", inboundsPath, "")
+	s.must(404, "GET", servicesPath, "")
 }
 
 func TestYAMLBody(t *testing.T) {
@@ -79,12 +79,12 @@ func TestYAMLBody(t *testing.T) {
 
 func TestMissingParent(t *testing.T) {
 	s := start(t)
-	missing := s.must(404, "POST", inboundsPath, inboundBody)
+	missing := s.must(404, "POST", servicesPath, serviceBody)
 	diff(t, "without a group", parse(t, `{"type":"urn:meshwright:problem:not-found","title":"Not Found","status":404,
 		"detail":"the deployment intent group `+groupPath+` does not exist: create it first"}`), missing.problem(t))
 	s.must(201, "POST", groupsPath, `{"metadata":{"name":"production"},"spec":{"namespace":"shop"}}`)
-	s.must(409, "POST", inboundsPath, inboundBody)
-	s.must(404, "GET", inboundsPath, "")
+	s.must(409, "POST", servicesPath, serviceBody)
+	s.must(404, "GET", servicesPath, "")
 	diff(t, "no traffic groups", "[]\n", s.must(200, "GET", groupPath+"/traffic-group-intents", "").body)
 	s.must(404, "GET", clustersPath+"/nowhere", "")
 	s.must(404, "GET", clustersPath+"/nowhere/bundle", "")
@@ -92,7 +92,7 @@ func TestMissingParent(t *testing.T) {
 	s.must(404, "POST", clustersPath+"/nowhere/kv-pairs", `{"istioIngressGatewayAddress":"192.0.2.1"}`)
 }
 
-const outboundsPath = tgPath + "/outbound-intents"
+const externalServicesPath = tgPath + "/outbound-intents"
 
 // egressFleet creates the fleet with an egress gateway on the first cluster, where the
 // app basket runs.
@@ -120,9 +120,9 @@ func (s *server) kinds(path string) (kinds []string, on map[string]any) {
 	return kinds, on
 }
 
-// TestOutbound takes an outbound intent through preview, write, status, bundle and
+// TestExternalService takes an outbound intent through preview, write, status, bundle and
 // deletion. Only the bundle has its private key.
-func TestOutbound(t *testing.T) {
+func TestExternalService(t *testing.T) {
 	s := egressFleet(t)
 	certificate, key, _ := keyPair(t)
 	body := func(name string, port int, tls string) string {
@@ -132,20 +132,20 @@ func TestOutbound(t *testing.T) {
 		}})
 	}
 	mutual := body("pay", 80, `{"mode":"MUTUAL","clientCertificate":"`+certificate+`","clientPrivateKey":"`+key+`","caCertificate":"`+certificate+`"}`)
-	preview := s.must(200, "POST", outboundsPath+"?dryRun=true", mutual).body
+	preview := s.must(200, "POST", externalServicesPath+"?dryRun=true", mutual).body
 	if !strings.Contains(preview, `"kind":"Secret"`) || !strings.Contains(preview, "sha256:") || strings.Contains(preview, key) {
 		t.Errorf("the preview shows the key, or no Secret: %s", preview)
 	}
-	s.must(404, "GET", outboundsPath+"/pay", "")
-	s.must(201, "POST", outboundsPath, mutual)
-	if stored := s.must(200, "GET", outboundsPath+"/pay", "").body; strings.Contains(stored, key) || !strings.Contains(stored, "sha256:") {
+	s.must(404, "GET", externalServicesPath+"/pay", "")
+	s.must(201, "POST", externalServicesPath, mutual)
+	if stored := s.must(200, "GET", externalServicesPath+"/pay", "").body; strings.Contains(stored, key) || !strings.Contains(stored, "sha256:") {
 		t.Errorf("an answer shows the key: %s", stored)
 	}
 	all := []string{
 		"Secret", "ServiceEntry", "ServiceEntry", "DestinationRule", "DestinationRule", "Gateway",
 		"VirtualService", "VirtualService", "AuthorizationPolicy",
 	}
-	kinds, on := s.kinds(outboundsPath + "/pay")
+	kinds, on := s.kinds(externalServicesPath + "/pay")
 	diff(t, "kinds", all, kinds)
 	diff(t, "state", "Pending", on["state"])
 	bundle := s.must(200, "GET", edge1+"/bundle?kinds=Secret", "", "Accept: application/json").decoded(t).(map[string]any)
@@ -154,25 +154,25 @@ func TestOutbound(t *testing.T) {
 	diff(t, "the Secret's namespace", "istio-egress", secret["metadata"].(map[string]any)["namespace"])
 
 	// Two intents for ports of the same host share objects.
-	s.must(201, "POST", outboundsPath, body("pay-too", 8443, `{}`))
-	kinds, _ = s.kinds(outboundsPath + "/pay-too")
+	s.must(201, "POST", externalServicesPath, body("pay-too", 8443, `{}`))
+	kinds, _ = s.kinds(externalServicesPath + "/pay-too")
 	diff(t, "kinds of a second port", []string{
 		"ServiceEntry", "DestinationRule", "Gateway", "VirtualService", "AuthorizationPolicy",
 		"ServiceEntry", "DestinationRule", "VirtualService",
 	}, kinds)
-	s.must(409, "POST", outboundsPath, body("pay-again", 80, `{}`)) // the same pods with other credentials
-	s.must(422, "POST", outboundsPath, strings.Replace(body("bad", 81, `{}`), `"HTTP"`, `"HTTPS"`, 1))
+	s.must(409, "POST", externalServicesPath, body("pay-again", 80, `{}`)) // the same pods with other credentials
+	s.must(422, "POST", externalServicesPath, strings.Replace(body("bad", 81, `{}`), `"HTTP"`, `"HTTPS"`, 1))
 
 	// Without the gateway, only an entry without endpoints stays, and the status says so.
 	s.must(200, "PUT", edge1, `{"metadata":{"name":"edge-1"},"spec":{"network":"n1","gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.1"]}]}}`)
-	kinds, on = s.kinds(outboundsPath + "/pay")
+	kinds, on = s.kinds(externalServicesPath + "/pay")
 	diff(t, "kinds without the gateway", []string{"ServiceEntry"}, kinds)
 	diff(t, "state without the gateway", "Incomplete", on["state"])
 	if problems := on["problems"].([]any); len(problems) != 1 || !strings.Contains(problems[0].(map[string]any)["message"].(string), "has no egress gateway") {
 		t.Errorf("problems: %v", problems)
 	}
 	s.must(204, "DELETE", tgPath+"?cascade=true", "")
-	s.must(404, "GET", outboundsPath+"/pay", "")
+	s.must(404, "GET", externalServicesPath+"/pay", "")
 	if left := s.must(200, "GET", edge1+"/bundle", "", "Accept: application/json").body; strings.Contains(left, "pay") {
 		t.Errorf("the bundle still holds %s", left)
 	}

@@ -176,7 +176,7 @@ func TestOpenAPIExamples(t *testing.T) {
 	names := map[string]string{"{provider}": "acme", "{project}": "shop", "{compositeApp}": "store", "{version}": "v1"}
 	parameter := map[intent.Kind]string{
 		intent.KindCluster: "{cluster}", intent.KindGroup: "{group}", intent.KindTrafficGroup: "{tg}",
-		intent.KindInbound: "{inbound}", intent.KindClient: "{client}",
+		intent.KindService: "{inbound}", intent.KindClient: "{client}",
 	}
 	for _, k := range intent.Kinds {
 		template := k.Template()
@@ -233,7 +233,7 @@ func TestOpenAPIExamples(t *testing.T) {
 // directions: a field that a schema lacks can't be used.
 func TestOpenAPIFields(t *testing.T) {
 	s := start(t)
-	for _, k := range append(slices.Clone(intent.Kinds), intent.KindAgentAuthority) {
+	for _, k := range append(slices.Clone(intent.Kinds), intent.KindAgentCA) {
 		item := s.openapi.tree["paths"].(map[string]any)[k.Template()].(map[string]any)
 		body, _ := s.openapi.resolve(item["put"].(map[string]any)["requestBody"])
 		schema := body["content"].(map[string]any)["application/json"].(map[string]any)["schema"]

@@ -13,18 +13,18 @@ import (
 
 // preferRolloutContent replaces the objects of updates that change nothing in the object of a
 // rollout. An update builds on the stored object, so it would else revert the rollout's change of
-// the fields that it does not mention. resolve returns the operations of the write for a Set.
-func preferRolloutContent(set *state.Set, ops []intent.Op, resolve func(*state.Set) ([]intent.Op, error)) {
-	for _, o := range set.RolloutsAt(intent.PathsOf(ops)...) {
+// the fields that it does not mention. resolve returns the operations of the write for a State.
+func preferRolloutContent(st *state.State, ops []intent.Op, resolve func(*state.State) ([]intent.Op, error)) {
+	for _, o := range st.RolloutsAt(intent.PathsOf(ops)...) {
 		spec := o.Spec.(*intent.RolloutSpec)
 		if spec.Progress.Phase == waves.RollingBack || !slices.ContainsFunc(ops, func(op intent.Op) bool { return spec.Writes(op.Path) }) {
 			continue
 		}
-		trial, err := resolve(set.WithRollout(o))
+		trial, err := resolve(st.WithRollout(o))
 		if err != nil {
 			continue
 		}
-		for _, overlap := range rules.Overlaps(set, trial) {
+		for _, overlap := range rules.Overlaps(st, trial) {
 			for _, i := range overlap.Repeated {
 				if overlap.Rollout == o {
 					ops[i].Object = trial[i].Object
@@ -36,10 +36,10 @@ func preferRolloutContent(set *state.Set, ops []intent.Op, resolve func(*state.S
 
 // noteRunningRollouts adds the rollouts to a result that were delivering some of its operations
 // already. A write that only asks for such a rollout again gets it as its response.
-func (r *request) noteRunningRollouts(set *state.Set, ops []intent.Op, done *commitResult) {
+func (r *request) noteRunningRollouts(st *state.State, ops []intent.Op, done *commitResult) {
 	var first *intent.Object
 	repeated := 0
-	for _, o := range rules.Overlaps(set, ops) {
+	for _, o := range rules.Overlaps(st, ops) {
 		if name := o.Rollout.Path.Name(); len(o.Repeated) > 0 && !slices.Contains(done.Command.Supersedes, o.Rollout.Path) && (done.rollout == nil || done.rollout.Name != name) {
 			if done.running, repeated = append(done.running, name), repeated+len(o.Repeated); first == nil {
 				first = o.Rollout
@@ -50,7 +50,7 @@ func (r *request) noteRunningRollouts(set *state.Set, ops []intent.Op, done *com
 	if first == nil || done.preview != nil || done.rollout != nil || repeated < len(ops) && (!asksForWaves || len(done.Changes) > 0) {
 		return
 	}
-	done.rollout = describeRollout(set, first, nil)
+	done.rollout = describeRollout(st, first, nil)
 	if !r.canReadRollout(first) {
 		done.rollout.Changes = slices.DeleteFunc(done.rollout.Changes, func(c response.RolloutChange) bool { return !r.CanRead(c.Path) })
 		done.rollout.By, done.rollout.Reason, done.rollout.Events = "", "", []waves.Event{}

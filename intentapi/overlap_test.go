@@ -9,7 +9,7 @@ import (
 )
 
 const (
-	guestPath  = inboundPath + "/clients/guest"
+	guestPath  = servicePath + "/clients/guest"
 	guest      = `{"metadata":{"name":"guest"},"spec":{"app":"web","appLabel":"app=guest","serviceAccount":"guest","namespaces":[],"cidrs":[]}}`
 	widerRead  = `{"metadata":{"name":"read"},"spec":{"action":"ALLOW","url":["/basket/*","/admin/*"],"access":["GET"]}}`
 	storedRead = `{"metadata":{"name":"read"},"spec":{"action":"ALLOW","url":["/basket/*"],"access":["GET"]}}`
@@ -42,7 +42,7 @@ func TestRepeatedWrite(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	s.must(201, "PUT", guestPath, strings.Replace(guest, `"app":"web"`, `"app":"basket"`, 1))
-	folder := []string{putOp(inboundPath, inboundBody), putOp(canaryPath, canary), putOp(accessPath, widerRead), op("DELETE", guestPath, `,"prune":true`)}
+	folder := []string{putOp(servicePath, serviceBody), putOp(canaryPath, canary), putOp(accessPath, widerRead), op("DELETE", guestPath, `,"prune":true`)}
 	rollout := s.pausedRollout(folder...)
 	bundles, revision, running := s.bundles(""), s.currentRevision(), []any{path.Base(rollout)}
 	for name, reply := range map[string]reply{

@@ -185,7 +185,7 @@ func writePart(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	resp.Status, resp.Body = http.StatusOK, findPart(r.Store.Set(), done.Objects[0], u.part, done.Warnings)
+	resp.Status, resp.Body = http.StatusOK, findPart(r.Store.State(), done.Objects[0], u.part, done.Warnings)
 	if isNew {
 		resp.Status, resp.Location = http.StatusCreated, string(p)
 		if r.Route.Method == http.MethodPost {
@@ -198,11 +198,11 @@ func writePart(r *request) (*rest.Response, error) {
 // commitUpdate commits an update. IsNew reports whether the object did not have the part.
 func (r *request) commitUpdate(u *update, content []any) (done commitResult, isNew bool, err error) {
 	var warnings []string
-	done, err = r.updateObject(u.part.Owner, content, impliedConsent, func(set *state.Set, old *intent.Object) (*intent.Object, error) {
+	done, err = r.updateObject(u.part.Owner, content, impliedConsent, func(st *state.State, old *intent.Object) (*intent.Object, error) {
 		isNew = removePart(old, u.part) == nil
 		var next *intent.Object
 		var err error
-		next, warnings, err = u.next(old, set)
+		next, warnings, err = u.next(old, st)
 		return next, err
 	})
 	done.Warnings = append(done.Warnings, warnings...)
@@ -216,11 +216,11 @@ func getPart(r *request) (*rest.Response, error) {
 		return nil, err
 	}
 	part, _ := emco.ParsePart(string(p))
-	owner := r.Set.Get(part.Owner)
+	owner := r.State.Get(part.Owner)
 	if owner == nil {
 		return nil, objectNotFound(part.Owner)
 	}
-	body := findPart(r.Set, owner, part, nil)
+	body := findPart(r.State, owner, part, nil)
 	if body == nil {
 		return nil, partNotFound(part)
 	}
@@ -228,7 +228,7 @@ func getPart(r *request) (*rest.Response, error) {
 }
 
 // findPart returns a part of an object in EMCO's form, all of them for a collection, or nil.
-func findPart(set *state.Set, owner *intent.Object, part emco.Part, warnings []string) any {
+func findPart(st *state.State, owner *intent.Object, part emco.Part, warnings []string) any {
 	if part.Collection == emco.Labels {
 		labels := emco.LabelsOf(owner)
 		if part.Name == "" {
@@ -239,7 +239,7 @@ func findPart(set *state.Set, owner *intent.Object, part emco.Part, warnings []s
 		}
 		return nil
 	}
-	apps := emco.AppIntentsOf(set, owner, part.Above)
+	apps := emco.AppIntentsOf(st, owner, part.Above)
 	if part.Name == "" {
 		return apps
 	}

@@ -58,7 +58,7 @@ func (s *server) emcoGroup() {
 	post(appIntentPath, `{"metadata":{"name":"basket-placement"},"spec":{"app":"basket","intent":{"allOf":[{"clusterProvider":"acme","clusterLabel":"core"}]}}}`)
 	post(appIntentPath, `{"metadata":{"name":"web-placement"},"spec":{"app":"web","intent":{"allOf":[{"clusterProvider":"acme","cluster":"edge-1"}],"anyOf":[{"clusterProvider":"acme","clusterLabel":"core"},{"clusterProvider":"acme","cluster":"edge-2"}]}}}`)
 	post(groupPath+"/traffic-group-intents", `{"metadata":{"name":"traffic"}}`)
-	post(inboundsPath, inboundBody)
+	post(servicesPath, serviceBody)
 }
 
 // TestEMCOForms checks that the writes of EMCO's clients become the group, that both forms
@@ -107,7 +107,7 @@ func TestEMCODelete(t *testing.T) {
 	s.emcoGroup()
 	s.must(409, "DELETE", "/v2/projects/shop", "")
 	for _, path := range []string{
-		inboundPath, tgPath, appIntentPath + "/web-placement", appIntentPath + "/basket-placement", intentsPath + "/placement", groupPath + "/intents/i", groupPath,
+		servicePath, tgPath, appIntentPath + "/web-placement", appIntentPath + "/basket-placement", intentsPath + "/placement", groupPath + "/intents/i", groupPath,
 		"/v2/projects/shop/composite-apps/store/v1", cloudsPath + "/lc/cluster-references/r", cloudsPath + "/lc",
 		clustersPath + "/edge-2/labels/core", clustersPath + "/edge-1/labels/core", clustersPath + "/edge-2", clustersPath + "/edge-1", "/v2/cluster-providers/acme", "/v2/projects/shop",
 	} {
@@ -115,8 +115,8 @@ func TestEMCODelete(t *testing.T) {
 	}
 }
 
-// TestEMCORefusals checks the responses to EMCO's clients for unsupported resources.
-func TestEMCORefusals(t *testing.T) {
+// TestEMCORejections checks the responses to EMCO's clients for unsupported resources.
+func TestEMCORejections(t *testing.T) {
 	s := start(t)
 	s.emcoGroup()
 	for _, test := range []struct {
@@ -136,7 +136,7 @@ func TestEMCORefusals(t *testing.T) {
 		{409, "POST", appIntentPath, `{"metadata":{"name":"y"},"spec":{"app":"web","intent":{"allOf":[{"clusterProvider":"acme","cluster":"edge-1"}]}}}`, "places the app web already"},
 		{409, "POST", groupsPath, `{"metadata":{"name":"x"},"spec":{"compositeProfile":"p","version":"r1","logicalCloud":"none"}}`, "create its logical cloud first"},
 		{404, "DELETE", clustersPath + "/edge-1/labels/none", "", "does not exist"},
-		{400, "POST", inboundsPath, `{"metadata":{"name":"x"},"spec":{"app":"a","appLabel":"a=b","serviceName":"x","port":80,"protocol":"TCP","edgeCNF":"sdewan"}}`, "edgeCNF"},
+		{400, "POST", servicesPath, `{"metadata":{"name":"x"},"spec":{"app":"a","appLabel":"a=b","serviceName":"x","port":80,"protocol":"TCP","edgeCNF":"sdewan"}}`, "edgeCNF"},
 	} {
 		if r := s.do(test.method, test.path, test.body); r.status != test.status || !strings.Contains(r.body, test.want) {
 			t.Errorf("%s %s %s: %d, want %d with %q: %s", test.method, test.path, test.body, r.status, test.status, test.want, r.body)
@@ -194,7 +194,7 @@ func TestEMCOTransactionConditions(t *testing.T) {
 	}
 }
 
-// TestEMCOTransactionAccess checks that a refusal tells nothing of an object that the caller
+// TestEMCOTransactionAccess checks that a rejection tells nothing of an object that the caller
 // may not write.
 func TestEMCOTransactionAccess(t *testing.T) {
 	s, issuer := startWithAccess(t)

@@ -20,8 +20,8 @@ func patchObject(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	codec.RestoreKey(r.Set, p, patch)
-	done, err := r.updateObject(p, []any{"patch", p, patch}, pipeline.Consent{}, func(_ *state.Set, old *intent.Object) (*intent.Object, error) {
+	codec.RestoreKey(r.State, p, patch)
+	done, err := r.updateObject(p, []any{"patch", p, patch}, pipeline.Consent{}, func(_ *state.State, old *intent.Object) (*intent.Object, error) {
 		if old == nil {
 			return nil, objectNotFound(p)
 		}

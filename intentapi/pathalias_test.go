@@ -9,9 +9,9 @@ func TestAliases(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	body := `{"metadata":{"name":"pay"},"spec":{"application":"basket","appLabel":"app=pay","servicename":"pay","port":"8081","protocol":"grpc","istio":{"loadbalancing":{"type":"least_conn"},"mutualTLS":"MUTUAL"}}}`
-	alias := strings.Replace(inboundsPath, "traffic-group-intents", "traffic-group-intent", 1)
+	alias := strings.Replace(servicesPath, "traffic-group-intents", "traffic-group-intent", 1)
 	s.must(201, "POST", alias, body)
-	got := s.must(200, "GET", inboundsPath+"/pay", "").member(t, "spec")
+	got := s.must(200, "GET", servicesPath+"/pay", "").member(t, "spec")
 	diff(t, "spec", parse(t, `{"app":"basket","appLabel":"app=pay","serviceName":"pay","port":8081,"protocol":"GRPC","serviceMesh":"istio","authorization":"clients",
 		"management":{"tlsType":"MUTUAL"},"trafficPolicy":{"loadBalancing":{"type":"LEAST_REQUEST"}}}`), got)
 	s.must(200, "GET", clientPath+"/security/read", "")
@@ -28,7 +28,7 @@ func TestAliases(t *testing.T) {
 		{`"management":{"sidecarProxy":true}`, `{"sidecarProxy":"yes"}`},
 	} {
 		body := `{"metadata":{"name":"pay"},"spec":{"app":"basket","appLabel":"app=pay","serviceName":"pay","port":8081,"protocol":"GRPC",` + c.member + `}}`
-		spec := s.must(200, "PUT", inboundsPath+"/pay?confirm=true", body).member(t, "spec").(map[string]any)
+		spec := s.must(200, "PUT", servicesPath+"/pay?confirm=true", body).member(t, "spec").(map[string]any)
 		diff(t, c.member, parse(t, c.want), spec["management"])
 	}
 
@@ -36,9 +36,9 @@ func TestAliases(t *testing.T) {
 	s.must(201, "POST", "/v2/projects/security/composite-apps/traffic-group-intent/v1/deployment-intent-groups", `{"metadata":{"name":"g"},"spec":{"namespace":"n"}}`)
 	s.must(200, "GET", "/v2/projects/security/composite-apps/traffic-group-intent/v1/deployment-intent-groups/g", "")
 
-	both := s.must(400, "POST", inboundsPath, `{"metadata":{"name":"two"},"spec":{"app":"a","appName":"b","appLabel":"a=b","serviceName":"s","port":1,"protocol":"TCP"}}`)
+	both := s.must(400, "POST", servicesPath, `{"metadata":{"name":"two"},"spec":{"app":"a","appName":"b","appLabel":"a=b","serviceName":"s","port":1,"protocol":"TCP"}}`)
 	diff(t, "both spellings", parse(t, `[{"field":"/spec/appName","message":"means the same as app: give one of them"}]`), both.problem(t).(map[string]any)["errors"])
-	own := s.must(422, "POST", inboundsPath, `{"metadata":{"name":"two"},"spec":{"app":"a","appLabel":"a=b","servicename":"S","port":"0","protocol":"TCP"}}`)
+	own := s.must(422, "POST", servicesPath, `{"metadata":{"name":"two"},"spec":{"app":"a","appLabel":"a=b","servicename":"S","port":"0","protocol":"TCP"}}`)
 	diff(t, "errors by the client's names", parse(t, `[
 		{"field":"/spec/servicename","message":"\"S\" must be a DNS-1123 label: lower-case letters, digits and '-', starting and ending with a letter or digit"},
 		{"field":"/spec/port","message":"must be from 1 to 65535, is 0"}]`), own.problem(t).(map[string]any)["errors"])

@@ -10,7 +10,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/traffic"
 )
 
-// previewChanges returns the differences between two Sets, as far as canSee allows.
+// previewChanges returns the differences between two States, as far as canSee allows.
 func (r *request) previewChanges(d *diff.Diff, canSee func(intent.Path, ...intent.Path) bool) (*response.Preview, error) {
 	out, err := d.Preview(r.Context, canSee)
 	if err != nil {

@@ -32,26 +32,26 @@ func TestPrivateKeyIsNeverShown(t *testing.T) {
 		answers[what] = s.must(status, method, path, body).body
 	}
 	events := s.events(t.Context(), "?sinceRevision=8")
-	note("preview of a new secret", 200, "PUT", inboundPath+"?dryRun=true", exposed(cert1, key1))
-	note("preview of a transaction", 200, "POST", "/v2/transactions?dryRun=true", tx(op("PUT", inboundPath, put+exposed(cert1, key1))))
-	note("PUT", 200, "PUT", inboundPath, exposed(cert1, key1))
-	note("PUT of the same", 200, "PUT", inboundPath, exposed(cert1, key1))
-	note("GET", 200, "GET", inboundPath, "")
-	note("list", 200, "GET", inboundsPath, "")
+	note("preview of a new secret", 200, "PUT", servicePath+"?dryRun=true", exposed(cert1, key1))
+	note("preview of a transaction", 200, "POST", "/v2/transactions?dryRun=true", tx(op("PUT", servicePath, put+exposed(cert1, key1))))
+	note("PUT", 200, "PUT", servicePath, exposed(cert1, key1))
+	note("PUT of the same", 200, "PUT", servicePath, exposed(cert1, key1))
+	note("GET", 200, "GET", servicePath, "")
+	note("list", 200, "GET", servicesPath, "")
 	note("table", 200, "GET", "/v2/table?documents=true", "")
-	note("preview of another secret", 200, "PUT", inboundPath+"?dryRun=true", exposed(cert2, key2))
-	note("preview of a removal", 200, "DELETE", inboundPath+"?dryRun=true&cascade=true", "")
-	note("transaction", 200, "POST", "/v2/transactions", tx(op("PUT", inboundPath, put+exposed(cert2, key2))))
-	note("status", 200, "GET", inboundPath+"/status?minRevision=10", "")
+	note("preview of another secret", 200, "PUT", servicePath+"?dryRun=true", exposed(cert2, key2))
+	note("preview of a removal", 200, "DELETE", servicePath+"?dryRun=true&cascade=true", "")
+	note("transaction", 200, "POST", "/v2/transactions", tx(op("PUT", servicePath, put+exposed(cert2, key2))))
+	note("status", 200, "GET", servicePath+"/status?minRevision=10", "")
 	answers["first event"], answers["second event"] = next(t, events).Data, next(t, events).Data
 
-	note("keys that don't match", 422, "PUT", inboundPath, exposed(cert1, key2))
-	note("a key in the certificate's place", 422, "PUT", inboundPath, exposed(key1, key1))
-	note("a key that is cut", 422, "PUT", inboundPath, exposed(cert1, key1[:len(key1)-8]))
-	note("a key that is PEM and not base64", 422, "PUT", inboundPath, exposed(cert1, strings.ReplaceAll(decode(t, key1), "\n", `\n`)))
-	note("a key of the wrong type", 400, "PUT", inboundPath, strings.Replace(exposed(cert1, key1), `"servicePrivateKey":"`+key1+`"`, `"servicePrivateKey":["`+key1+`"]`, 1))
-	note("a key in an unknown field", 400, "PUT", inboundPath, strings.Replace(exposed(cert1, key1), `"servicePrivateKey"`, `"privateKey"`, 1))
-	note("a transaction that is refused", 422, "POST", "/v2/transactions", tx(op("PUT", inboundPath, put+exposed(cert1, key2))))
+	note("keys that don't match", 422, "PUT", servicePath, exposed(cert1, key2))
+	note("a key in the certificate's place", 422, "PUT", servicePath, exposed(key1, key1))
+	note("a key that is cut", 422, "PUT", servicePath, exposed(cert1, key1[:len(key1)-8]))
+	note("a key that is PEM and not base64", 422, "PUT", servicePath, exposed(cert1, strings.ReplaceAll(decode(t, key1), "\n", `\n`)))
+	note("a key of the wrong type", 400, "PUT", servicePath, strings.Replace(exposed(cert1, key1), `"servicePrivateKey":"`+key1+`"`, `"servicePrivateKey":["`+key1+`"]`, 1))
+	note("a key in an unknown field", 400, "PUT", servicePath, strings.Replace(exposed(cert1, key1), `"servicePrivateKey"`, `"privateKey"`, 1))
+	note("a transaction that is refused", 422, "POST", "/v2/transactions", tx(op("PUT", servicePath, put+exposed(cert1, key2))))
 	note("cluster", 200, "GET", clustersPath+"/edge-1", "")
 	note("fleet", 200, "GET", "/v2/status", "")
 	answers["log"] = s.log.String()
@@ -93,8 +93,8 @@ func TestKeyDownloadsAreAudited(t *testing.T) {
 	root.must(200, "PUT", edge1+"?confirm=true", `{"metadata":{"name":"edge-1"},"spec":{"gateways":[{"name":"ingressgateway","role":"ingress","addresses":["203.0.113.1"]}]}}`)
 	write := func() (ref intent.KeyRef, revision string) {
 		certificate, key, _ := keyPair(t)
-		r := root.must(200, "PUT", inboundPath+"?confirm=true", exposed(certificate, key))
-		return intent.KeyRef{Path: inboundPath, Fingerprint: regexp.MustCompile(`sha256:\w+`).FindString(r.body)}, r.header.Get("Meshwright-Revision")
+		r := root.must(200, "PUT", servicePath+"?confirm=true", exposed(certificate, key))
+		return intent.KeyRef{Path: servicePath, Fingerprint: regexp.MustCompile(`sha256:\w+`).FindString(r.body)}, r.header.Get("Meshwright-Revision")
 	}
 	earlier, revision := write()
 	current, latest := write()
@@ -163,14 +163,14 @@ func TestFingerprintKeepsKey(t *testing.T) {
 		status     int
 		path, body string
 	}{
-		{200, inboundPath, exposed(certificate, key)},
-		{201, outboundsPath + "/bank", `{"metadata":{"name":"bank"},"spec":{"app":"basket","externalServiceName":"bank.example","port":8080,"protocol":"HTTP","egressGateway":true,
+		{200, servicePath, exposed(certificate, key)},
+		{201, externalServicesPath + "/bank", `{"metadata":{"name":"bank"},"spec":{"app":"basket","externalServiceName":"bank.example","port":8080,"protocol":"HTTP","egressGateway":true,
 			"tls":{"mode":"MUTUAL","clientCertificate":"` + certificate + `","clientPrivateKey":"` + key + `","caCertificate":"` + certificate + `"}}}`},
 	} {
 		path := c.path
 		s.must(c.status, "PUT", path, c.body)
 		stored := func() string {
-			return encode(t, s.store.Set().Get(intent.Path(path)).Spec)
+			return encode(t, s.store.State().Get(intent.Path(path)).Spec)
 		}
 		was, shown := stored(), s.must(200, "GET", path, "").body
 		edited := func(port string) string { return strings.Replace(shown, `"port":8080`, `"port":`+port, 1) }
@@ -190,19 +190,19 @@ func TestUnencryptedKeyWarning(t *testing.T) {
 	s.fleet()
 	certificate, key, _ := keyPair(t)
 	withKey := exposed(certificate, key)
-	for _, path := range []string{inboundPath + "?dryRun=true", inboundPath} {
+	for _, path := range []string{servicePath + "?dryRun=true", servicePath} {
 		if r := s.must(200, "PUT", path, withKey); !strings.Contains(r.body, "start the nodes with --encryption-key-file") {
 			t.Errorf("PUT %s does not warn: %s", path, r.body)
 		}
 	}
-	if r := s.must(200, "PUT", inboundPath, inboundBody); strings.Contains(r.body, "encrypt") {
+	if r := s.must(200, "PUT", servicePath, serviceBody); strings.Contains(r.body, "encrypt") {
 		t.Errorf("a write without a key warns: %s", r.body)
 	}
 }
 
 // exposed returns the body of a service that clients outside the mesh call by TLS.
 func exposed(certificate, key string) string {
-	return strings.Replace(inboundBody, `"protocol":"HTTP"`, `"protocol":"HTTP","externalSupport":true,"externalName":"basket.example","external":{"externalCerts":{"serviceCertificate":"`+
+	return strings.Replace(serviceBody, `"protocol":"HTTP"`, `"protocol":"HTTP","externalSupport":true,"externalName":"basket.example","external":{"externalCerts":{"serviceCertificate":"`+
 		certificate+`","servicePrivateKey":"`+key+`"}}`, 1)
 }
 
@@ -210,7 +210,7 @@ func exposed(certificate, key string) string {
 // PEM that only the key has.
 func keyPair(t *testing.T) (certificate, key, secret string) {
 	t.Helper()
-	certFile, keyFile := accesstest.NewAuthority(t).ServerFiles()
+	certFile, keyFile := accesstest.NewCA(t).ServerFiles()
 	inBase64 := func(file string) string { return base64.StdEncoding.EncodeToString([]byte(testfile.Read(t, file))) }
 	return inBase64(certFile), inBase64(keyFile), strings.Split(testfile.Read(t, keyFile), "\n")[2]
 }

@@ -31,7 +31,7 @@ func createProject(r *request) (*rest.Response, error) {
 }
 
 func getProject(r *request) (*rest.Response, error) {
-	if r.Set.Project(intent.ProjectPath(r.Gin.Param("project"))) == nil {
+	if r.State.Project(intent.ProjectPath(r.Gin.Param("project"))) == nil {
 		return getImplied(r)
 	}
 	return getObject(r)
@@ -41,7 +41,7 @@ func deleteProject(r *request) (*rest.Response, error) {
 	if err := r.Barrier(); err != nil { // a node that is behind must not take the grants for deleted
 		return nil, err
 	}
-	if r.Store.Set().Project(intent.ProjectPath(r.Gin.Param("project"))) == nil {
+	if r.Store.State().Project(intent.ProjectPath(r.Gin.Param("project"))) == nil {
 		return deleteImplied(r)
 	}
 	if err := r.RequireAdmin(); err != nil {

@@ -25,7 +25,7 @@ func TestTenantDoesNotHoldUpWrites(t *testing.T) {
 		return bodyAt(accessPath, `"action":"ALLOW","url":["`+url+`"],"access":["GET"]`)
 	}
 	editor.must(200, "PUT", accessPath, allow("/a"))
-	behind := s.store.Set()
+	behind := s.store.State()
 	editor.must(200, "PUT", accessPath, allow("/b"))
 	store.paused.Store(behind)
 	isArmed.Store(true)

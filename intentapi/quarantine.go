@@ -25,17 +25,17 @@ func quarantineCluster(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	set := r.Store.Set()
-	record := set.Get(cluster)
+	st := r.Store.State()
+	record := st.Get(cluster)
 	if !record.IsQuarantined() {
 		return nil, intent.Errorf(intent.Conflict, "another request has released the cluster %s at once: see `meshwright audit`", cluster.ClusterName())
 	}
-	answer := response.Quarantine{Cluster: cluster.ClusterName(), Since: record.Metadata.QuarantinedAt, Warnings: quarantineGaps(set, record)}
-	if answer.Keys, err = exposedKeys(r.Context, set, cluster); err != nil {
+	answer := response.Quarantine{Cluster: cluster.ClusterName(), Since: record.Metadata.QuarantinedAt, Warnings: quarantineGaps(st, record)}
+	if answer.Keys, err = exposedKeys(r.Context, st, cluster); err != nil {
 		return nil, err
 	}
-	since, isRegistration := set.ExactSince(cluster)
-	if answer.HasAllKeys = isRegistration && !isImported(set, record, since); !answer.HasAllKeys {
+	since, isRegistration := st.ExactSince(cluster)
+	if answer.HasAllKeys = isRegistration && !isImported(st, record, since); !answer.HasAllKeys {
 		answer.Warnings = append(answer.Warnings, fmt.Sprintf("the list of keys may be incomplete, because the history has the cluster's configuration only from revision %s on: also replace the keys of services that ran there earlier", since))
 	}
 	answer.Warnings = append(answer.Warnings, done.Warnings...)
@@ -49,8 +49,8 @@ func releaseCluster(r *request) (*rest.Response, error) {
 		return nil, err
 	}
 	command := rules.Command{Kind: rules.Quarantine, Quarantine: &rules.QuarantineChange{Cluster: cluster, IsRelease: true}}
-	done, err := r.Submit(r.writes, func(set *state.Set) (rules.Command, error) {
-		if record := set.Get(cluster); record != nil && !record.IsQuarantined() {
+	done, err := r.Submit(r.writes, func(st *state.State) (rules.Command, error) {
+		if record := st.Get(cluster); record != nil && !record.IsQuarantined() {
 			return command, intent.Errorf(intent.NotFound, "the cluster %s is not quarantined", cluster.ClusterName())
 		}
 		return command, nil
@@ -66,33 +66,33 @@ func releaseCluster(r *request) (*rest.Response, error) {
 }
 
 // quarantineGaps returns a sentence for each way in which a quarantined cluster may still have an effect.
-func quarantineGaps(set *state.Set, record *intent.Object) []string {
+func quarantineGaps(st *state.State, record *intent.Object) []string {
 	gaps, spec := []string{}, record.Spec.(*intent.ClusterSpec)
 	var twins, holding []intent.Path
-	for o := range set.List(intent.KindCluster, "") {
+	for o := range st.List(intent.KindCluster, "") {
 		if o.IsQuarantined() {
 			continue
 		}
 		if o.Spec.(*intent.ClusterSpec).TrustDomain == spec.TrustDomain {
 			twins = append(twins, o.Path)
 		}
-		if set.IsHeld(o.Path) {
+		if st.IsHeld(o.Path) {
 			holding = append(holding, o.Path)
 		}
 	}
 	if len(twins) > 0 {
-		gaps = append(gaps, fmt.Sprintf("it shares the trust domain %s with %s, so services can't tell its workloads from theirs, and still admit them", spec.TrustDomain, listClusters(set, twins)))
+		gaps = append(gaps, fmt.Sprintf("it shares the trust domain %s with %s, so services can't tell its workloads from theirs, and still admit them", spec.TrustDomain, listClusters(st, twins)))
 	}
 	if len(holding) > 0 {
-		gaps = append(gaps, fmt.Sprintf("the quarantine does not reach %s, whose agents hold back updates: see `meshwright cluster accept --help`", listClusters(set, holding)))
+		gaps = append(gaps, fmt.Sprintf("the quarantine does not reach %s, whose agents hold back updates: see `meshwright cluster accept --help`", listClusters(st, holding)))
 	}
-	for _, domain := range formerTrustDomains(set, record.Path) {
+	for _, domain := range formerTrustDomains(st, record.Path) {
 		gaps = append(gaps, fmt.Sprintf("it had the trust domain %s earlier, which patterns may still admit: register a cluster with that trust domain, and quarantine it too", domain))
 	}
 	if spec.DNS != nil && !spec.DNS.IsRFC2136() {
 		gaps = append(gaps, "its own external-dns publishes its names: revoke its credential at the DNS provider, and delete its records there")
 	}
-	for _, name := range otherBindingsOfSubjects(set, record.Path) {
+	for _, name := range otherBindingsOfSubjects(st, record.Path) {
 		gaps = append(gaps, fmt.Sprintf("a subject of its roles also has the role binding %s, which still counts: replace that subject's credential", name))
 	}
 	return append(gaps, "its mesh CA still issues certificates, with which it can call services that are open to the mesh, and may forge identities: revoke the CA, see docs/reference/security.md")
@@ -100,13 +100,13 @@ func quarantineGaps(set *state.Set, record *intent.Object) []string {
 
 // formerTrustDomains returns the trust domains that a cluster has had, and that no record keeps out of patterns.
 // A thief may have changed the record, if its installer is allowed to.
-func formerTrustDomains(set *state.Set, cluster intent.Path) (domains []string) {
-	for e := range set.HistoryOf(cluster) {
+func formerTrustDomains(st *state.State, cluster intent.Path) (domains []string) {
+	for e := range st.HistoryOf(cluster) {
 		if e.Before == nil {
 			break
 		}
 		domain := e.Before.Spec.(*intent.ClusterSpec).TrustDomain
-		if !slices.Contains(domains, domain) && set.MayMatchPattern(domain) && !set.HasTrustDomain(domain) {
+		if !slices.Contains(domains, domain) && st.MayMatchPattern(domain) && !st.HasTrustDomain(domain) {
 			domains = append(domains, domain)
 		}
 	}
@@ -114,24 +114,24 @@ func formerTrustDomains(set *state.Set, cluster intent.Path) (domains []string) 
 }
 
 // bindingsOfCluster returns the bindings of the roles installer and edge for a cluster.
-func bindingsOfCluster(set *state.Set, cluster intent.Path) []*intent.Object {
-	return slices.DeleteFunc(slices.Collect(set.List(intent.KindRoleBinding, "")), func(o *intent.Object) bool {
+func bindingsOfCluster(st *state.State, cluster intent.Path) []*intent.Object {
+	return slices.DeleteFunc(slices.Collect(st.List(intent.KindRoleBinding, "")), func(o *intent.Object) bool {
 		return o.Spec.(*intent.RoleBindingSpec).Cluster != cluster.ClusterName()
 	})
 }
 
 // otherBindingsOfSubjects names the first role bindings that count, and share a subject with one for a quarantined cluster.
-func otherBindingsOfSubjects(set *state.Set, cluster intent.Path) (names []string) {
+func otherBindingsOfSubjects(st *state.State, cluster intent.Path) (names []string) {
 	const most = 10
 	isExposed := map[intent.Subject]bool{}
-	for _, o := range bindingsOfCluster(set, cluster) {
+	for _, o := range bindingsOfCluster(st, cluster) {
 		for _, subject := range o.Spec.(*intent.RoleBindingSpec).Subjects {
 			isExposed[subject] = true
 		}
 	}
-	for o := range set.List(intent.KindRoleBinding, "") {
+	for o := range st.List(intent.KindRoleBinding, "") {
 		b := o.Spec.(*intent.RoleBindingSpec)
-		if len(names) < most && set.IsInForce(b) && slices.ContainsFunc(b.Subjects, func(s intent.Subject) bool { return isExposed[s] }) {
+		if len(names) < most && st.IsInForce(b) && slices.ContainsFunc(b.Subjects, func(s intent.Subject) bool { return isExposed[s] }) {
 			names = append(names, o.Path.Name())
 		}
 	}
@@ -139,9 +139,9 @@ func otherBindingsOfSubjects(set *state.Set, cluster intent.Path) (names []strin
 }
 
 // listClusters names a few clusters, and describes more by their labels.
-func listClusters(set *state.Set, clusters []intent.Path) string {
+func listClusters(st *state.State, clusters []intent.Path) string {
 	if len(clusters) > response.MaxNamedClusters {
-		return set.DescribeClusters(clusters)
+		return st.DescribeClusters(clusters)
 	}
 	var names []string
 	for _, cluster := range clusters {

@@ -69,10 +69,10 @@ func TestQuarantineEndsRoles(t *testing.T) {
 	want := response.Quarantine{Cluster: "acme/edge-1", Keys: []response.ExposedKey{}, HasAllKeys: true, Warnings: []string{
 		sharedDomainWarning, "a subject of its roles also has the role binding also, which still counts: replace that subject's credential", meshCAWarning,
 	}}
-	last := s.store.Set().Revision()
+	last := s.store.State().Revision()
 	diff(t, "the answer", want, root.quarantine())
 	diff(t, "the answer to a repetition", want, root.quarantine())
-	diff(t, "the number of writes", last+1, s.store.Set().Revision())
+	diff(t, "the number of writes", last+1, s.store.State().Revision())
 	diff(t, "the held request", 409, (<-held).status)
 	diff(t, "during the quarantine", map[string]int{
 		"bundle": 403, "earlier bundle": 403, "registry": 403, "record": 403, "edge's status": 403, "edge's bundle": 403,
@@ -164,8 +164,8 @@ func TestQuarantineListsKeys(t *testing.T) {
 	s.must(200, "PUT", edge1, edge1WithIngress)
 	write := func(status int, query string) response.ExposedKey {
 		certificate, key, _ := keyPair(t)
-		s.must(status, "PUT", inboundPath+query, exposed(certificate, key))
-		return response.ExposedKey{Fingerprint: fmt.Sprintf("sha256:%x", sha256.Sum256([]byte(key))), Intent: inboundPath, UsedBy: []intent.Path{}}
+		s.must(status, "PUT", servicePath+query, exposed(certificate, key))
+		return response.ExposedKey{Fingerprint: fmt.Sprintf("sha256:%x", sha256.Sum256([]byte(key))), Intent: servicePath, UsedBy: []intent.Path{}}
 	}
 	byFingerprint := func(keys ...response.ExposedKey) map[string]response.ExposedKey {
 		out := map[string]response.ExposedKey{}
@@ -176,10 +176,10 @@ func TestQuarantineListsKeys(t *testing.T) {
 	}
 	replaced, left := write(200, "?confirm=true"), write(200, "?confirm=true")
 	staged := write(202, serverFirst)
-	s.must(200, "PUT", inboundPath, s.must(200, "GET", inboundPath, "").body) // ends the rollout
+	s.must(200, "PUT", servicePath, s.must(200, "GET", servicePath, "").body) // ends the rollout
 	s.must(200, "PUT", groupPath+"?confirm=true", placeBasket("edge-2"))
 	stillUsed := left
-	stillUsed.UsedBy = []intent.Path{inboundPath}
+	stillUsed.UsedBy = []intent.Path{servicePath}
 	answer := s.quarantine()
 	diff(t, "the keys", byFingerprint(replaced, stillUsed, staged), byFingerprint(answer.Keys...))
 	diff(t, "whether these are all", true, answer.HasAllKeys)
@@ -206,12 +206,12 @@ func TestFormerKeysAreGone(t *testing.T) {
 	for _, change := range []func(){
 		func() {
 			certificate, key, _ := keyPair(t)
-			root.must(200, "PUT", inboundPath, exposed(certificate, key))
+			root.must(200, "PUT", servicePath, exposed(certificate, key))
 		},
 		func() { root.must(200, "PUT", groupPath+"?confirm=true", placeBasket("edge-2")) },
 	} {
 		certificate, key, _ := keyPair(t)
-		root.must(200, "PUT", inboundPath+"?confirm=true", exposed(certificate, key))
+		root.must(200, "PUT", servicePath+"?confirm=true", exposed(certificate, key))
 		earlier := edge1 + "/bundle?revision=" + root.currentRevision()
 		manifest, _, _ := pull(t, repo, "manifests")
 		layer := "/v2/bundles/acme/edge-1/blobs/" + manifest.Layers[0].Digest.String()

@@ -38,8 +38,8 @@ func startWithQuota(t *testing.T, quota string, configure ...func(*intentapi.Con
 	return c, issuer
 }
 
-// refusal returns the detail of a problem.
-func (s *server) refusal(status int, method, path, body string, headers ...string) any {
+// rejection returns the detail of a problem.
+func (s *server) rejection(status int, method, path, body string, headers ...string) any {
 	s.t.Helper()
 	return s.must(status, method, path, body, headers...).member(s.t, "detail")
 }
@@ -63,16 +63,16 @@ func TestFullHistory(t *testing.T) {
 	c, _ := startWithQuota(t, "")
 	certificate, key, _ := keyPair(t)
 	c.root.must(201, "PUT", bankTG+"/inbound-intents/basket", strings.Replace(exposed(certificate, key), `"app":"basket"`, `"app":"ledger"`, 1))
-	before := c.root.store.Set().Revision().String()
+	before := c.root.store.State().Revision().String()
 	for i := range 70 {
 		if r := c.root.raw("PUT", bankResources+"/x", bulkyResource(i, 1_000_000)); r.status/100 != 2 {
 			t.Fatalf("write %d: %d %.500s", i, r.status, r.body)
 		}
 	}
-	horizon := c.root.store.Set().HistoryHorizon()
+	horizon := c.root.store.State().HistoryHorizon()
 	diff(t, "the warnings of the audit", []string{`299 - "the changes up to revision ` + horizon.String() + ` are no longer kept"`},
 		c.shop.must(200, "GET", "/v2/audit", "").header.Values("Warning"))
-	diff(t, "a diff", "the history goes back to revision "+(horizon+1).String()+" only", c.root.refusal(410, "GET", "/v2/diff?from="+before, ""))
+	diff(t, "a diff", "the history goes back to revision "+(horizon+1).String()+" only", c.root.rejection(410, "GET", "/v2/diff?from="+before, ""))
 
 	answer := c.root.quarantine()
 	diff(t, "the keys", []response.ExposedKey{
@@ -97,9 +97,9 @@ func TestWatchQuota(t *testing.T) {
 		open(t.Context(), c.bank, "/v2/watch")
 	}
 	full := "project bank already has 256 watches on this node, the limit of its quota.watches: close some, or ask another node"
-	diff(t, "another watch", full, c.bank.refusal(429, "GET", "/v2/watch", ""))
+	diff(t, "another watch", full, c.bank.rejection(429, "GET", "/v2/watch", ""))
 	c.root.connect("edge-1", "sotw") // which never answers
-	diff(t, "a wait for a project that it only views", full, c.alias.refusal(429, "GET", inboundPath+"/status?wait=true", ""))
+	diff(t, "a wait for a project that it only views", full, c.alias.rejection(429, "GET", servicePath+"/status?wait=true", ""))
 
 	installer := c.root.withToken(issuer.Token("installer"))
 	held := edge1 + "/bundle?watch=true&etag=" + strings.Trim(installer.must(200, "GET", edge1+"/bundle", "").header.Get("ETag"), `"`)
@@ -113,16 +113,16 @@ func TestWatchQuota(t *testing.T) {
 	wait.True(t, "the held requests", func() bool {
 		return strings.Contains(c.root.raw("GET", "/metrics", "").body, "meshwright_rest_watchers 272")
 	})
-	diff(t, "an installer", "cluster acme/edge-1 already has 16 watches on this node, the limit for a cluster: close some, or ask another node", installer.refusal(429, "GET", held, ""))
+	diff(t, "an installer", "cluster acme/edge-1 already has 16 watches on this node, the limit for a cluster: close some, or ask another node", installer.rejection(429, "GET", held, ""))
 
 	open(t.Context(), c.shop, "/v2/watch")
-	diff(t, "all tenants together", "this node already serves 273 watches, its limit: ask another node, or try again later", c.shop.refusal(429, "GET", "/v2/watch", ""))
+	diff(t, "all tenants together", "this node already serves 273 watches, its limit: ask another node, or try again later", c.shop.rejection(429, "GET", "/v2/watch", ""))
 	open(t.Context(), c.root, "/v2/watch")
 
 	stop()
 	wait.True(t, "a free place", func() bool { return c.bank.status("GET", "/v2/watch", "") == 200 })
 	c.root.grant("shop", `"quota":{"watches":1}`)
-	diff(t, "a stated quota", "project shop already has 1 watches on this node, the limit of its quota.watches: close some, or ask another node", c.shop.refusal(429, "GET", "/v2/watch", ""))
+	diff(t, "a stated quota", "project shop already has 1 watches on this node, the limit of its quota.watches: close some, or ask another node", c.shop.rejection(429, "GET", "/v2/watch", ""))
 }
 
 // TestQuotasOfStoredIntents fills each quota with two services.
@@ -142,9 +142,9 @@ func TestQuotasOfStoredIntents(t *testing.T) {
 			c.bank.must(201, "POST", services, bankService("a", test.members))
 			c.bank.must(202, "POST", services+withStrategy(`{"waves":[{"percent":100}]}`), bankService("b", test.members))
 			for _, query := range []string{"", "?dryRun=true", withStrategy(`{"waves":[{"percent":100}]}`)} {
-				diff(t, query, want, c.alias.refusal(422, "POST", services+query, bankService("c", test.members)))
+				diff(t, query, want, c.alias.rejection(422, "POST", services+query, bankService("c", test.members)))
 			}
-			c.shop.must(201, "POST", inboundsPath, strings.NewReplacer(`"name":"basket"`, `"name":"cart"`, `"serviceName":"basket"`, `"serviceName":"cart"`).Replace(inboundBody))
+			c.shop.must(201, "POST", servicesPath, strings.NewReplacer(`"name":"basket"`, `"name":"cart"`, `"serviceName":"basket"`, `"serviceName":"cart"`).Replace(serviceBody))
 			c.root.must(201, "POST", services, bankService("c", test.members))
 			c.bank.must(200, "PUT", services+"/c", strings.Replace(bankService("c", test.members), "8080", "8081", 1))
 			c.bank.must(204, "DELETE", services+"/c", "")
@@ -156,7 +156,7 @@ func TestQuotasOfStoredIntents(t *testing.T) {
 		c, _ := startWithQuota(t, `"intentBytes":10000`)
 		c.bank.must(201, "PUT", bankResources+"/x", bulkyResource(0, 9000))
 		diff(t, "refusal", "project bank would have 10242 bytes of intents, and its quota.intentBytes is 10000: delete some intents, or ask an admin for a larger quota",
-			c.bank.refusal(422, "PUT", bankResources+"/x", bulkyResource(0, 10000)))
+			c.bank.rejection(422, "PUT", bankResources+"/x", bulkyResource(0, 10000)))
 	})
 	t.Run("addresses of admins", func(t *testing.T) {
 		c, _ := startWithQuota(t, `"addresses":100`, func(_ *intentapi.Config, c *raftstore.Config) {
@@ -166,7 +166,7 @@ func TestQuotasOfStoredIntents(t *testing.T) {
 			c.bank.must(201, "POST", services, bankService(name, ""))
 		}
 		diff(t, "refusal", "the last 1 virtual addresses in 240.241.0.0/29 are reserved for admins: delete some intents, or ask an admin for a larger range",
-			c.bank.refusal(422, "POST", services, bankService("e", "")))
+			c.bank.rejection(422, "POST", services, bankService("e", "")))
 		c.root.must(201, "POST", services, bankService("e", ""))
 	})
 }
@@ -203,28 +203,28 @@ func TestConcurrentRequestsOfTenantAreLimited(t *testing.T) {
 	}
 
 	diff(t, "another user of the project", "project bank already has 16 requests in progress on this node, and none finished within 1s: send fewer requests at a time",
-		c.alias.do("GET", inboundPath, "").member(t, "detail"))
+		c.alias.do("GET", servicePath, "").member(t, "detail"))
 	diff(t, "the others", []int{204, 200}, []int{c.shop.do("DELETE", accessPath, "").status, c.root.do("GET", bankTG, "").status})
 
 	close(proceed)
 	for range limit {
 		diff(t, "a held request", 201, (<-held).status)
 	}
-	c.alias.must(200, "GET", inboundPath, "")
+	c.alias.must(200, "GET", servicePath, "")
 }
 
 // TestTenantDeadline gives tenants no time at all. That must not affect admins or watches.
 func TestTenantDeadline(t *testing.T) {
 	s, issuer := startWithAccess(t, func(c *intentapi.Config, _ *raftstore.Config) { c.TenantTimeout = time.Nanosecond })
 	root, editor := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("editor"))
-	watch, err := editor.open(t.Context(), "GET", "/v2/watch?sinceRevision="+s.store.Set().Revision().String(), "")
+	watch, err := editor.open(t.Context(), "GET", "/v2/watch?sinceRevision="+s.store.State().Revision().String(), "")
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer watch.Body.Close()
 
 	diff(t, "detail", "the request exceeded the time limit of 1ns for tenants, and nothing was changed: include fewer services in one request, or ask an admin to send it",
-		editor.refusal(503, "DELETE", accessPath, ""))
+		editor.rejection(503, "DELETE", accessPath, ""))
 	root.must(204, "DELETE", accessPath, "")
 
 	for events := bufio.NewScanner(watch.Body); !strings.Contains(events.Text(), accessPath); {

@@ -105,7 +105,7 @@ func (r *request) repository() (intent.Path, *bundle.Repository, error) {
 	if err != nil {
 		return "", nil, err
 	}
-	if err := r.requireBuild(r.Set.Revision()); err != nil {
+	if err := r.requireBuild(r.State.Revision()); err != nil {
 		return "", nil, err
 	}
 	snap, err := r.deliverableSnapshot(p)

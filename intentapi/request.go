@@ -31,8 +31,8 @@ func (r *request) catchUp() error {
 	if err := r.Barrier(); err != nil {
 		return err
 	}
-	r.Set = r.Store.Set()
-	return r.Authorize(r.Set)
+	r.State = r.Store.State()
+	return r.Authorize(r.State)
 }
 
 // clusterParameter returns the cluster that the query names, or "".
@@ -43,7 +43,7 @@ func (r *request) clusterParameter() (intent.Path, error) {
 	case name == "":
 	case cluster == "":
 		return "", rest.InvalidParameter("cluster", "must be a cluster such as edge/shop-1")
-	case r.Set.Get(cluster) == nil:
+	case r.State.Get(cluster) == nil:
 		return "", objectNotFound(cluster)
 	}
 	return cluster, nil
@@ -68,7 +68,7 @@ func (r *request) labelSelector() (labels.Selector, error) {
 // existingPath returns the path of the request's object, or a 404 if there is no such object.
 func (r *request) existingPath() (intent.Path, error) {
 	p, err := r.Path()
-	if err == nil && r.Set.Get(p) == nil {
+	if err == nil && r.State.Get(p) == nil {
 		err = objectNotFound(p)
 	}
 	return p, err

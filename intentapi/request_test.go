@@ -68,24 +68,24 @@ func TestSecrets(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	key := "c2VjcmV0LWtleQ=="
-	in := *s.store.Set().Get(inboundPath)
-	spec := *in.Spec.(*intent.InboundSpec)
+	in := *s.store.State().Get(servicePath)
+	spec := *in.Spec.(*intent.ServiceSpec)
 	spec.External = &intent.External{ExternalCerts: &intent.Certificates{ServiceCertificate: "c", ServicePrivateKey: key}}
 	in.Spec = &spec
-	outboundPath := intent.Path(tgPath + "/outbound-intents/pay")
-	out := intent.Object{Path: outboundPath, Metadata: intent.Metadata{Name: "pay"}, Spec: &intent.OutboundSpec{
-		App: "basket", ExternalServiceName: "pay.example.com", Port: 443, Protocol: "TLS", TLS: &intent.OutboundTLS{ClientPrivateKey: key},
+	externalServicePath := intent.Path(tgPath + "/outbound-intents/pay")
+	out := intent.Object{Path: externalServicePath, Metadata: intent.Metadata{Name: "pay"}, Spec: &intent.ExternalServiceSpec{
+		App: "basket", ExternalServiceName: "pay.example.com", Port: 443, Protocol: "TLS", TLS: &intent.ExternalServiceTLS{ClientPrivateKey: key},
 	}}
 	_, err := rules.Commit(t.Context(), s.store, rules.Command{Kind: rules.Transact, At: time.Now(), Ops: []intent.Op{
-		{Method: intent.Put, Path: inboundPath, Object: &in}, {Method: intent.Create, Path: outboundPath, Object: &out},
+		{Method: intent.Put, Path: servicePath, Object: &in}, {Method: intent.Create, Path: externalServicePath, Object: &out},
 	}})
 	if err != nil {
 		t.Fatal(err)
 	}
 	events := s.events(t.Context(), "?sinceRevision=7")
 	answers := []string{
-		s.must(200, "GET", inboundPath, "").body, s.must(200, "GET", inboundsPath, "").body,
-		s.must(200, "GET", string(outboundPath), "").body, next(t, events).Data, next(t, events).Data,
+		s.must(200, "GET", servicePath, "").body, s.must(200, "GET", servicesPath, "").body,
+		s.must(200, "GET", string(externalServicePath), "").body, next(t, events).Data, next(t, events).Data,
 	}
 	for _, a := range answers {
 		if strings.Contains(a, key) || !strings.Contains(a, "sha256:") {
@@ -160,7 +160,7 @@ func TestSlowReader(t *testing.T) {
 	s := start(t, func(c *intentapi.Config, _ *raftstore.Config) { c.WriteTimeout = 50 * time.Millisecond })
 	s.fleet()
 	for _, request := range []string{
-		"GET " + inboundPath, "GET /v2/nothing", "DELETE " + accessPath, "GET /metrics", "GET /openapi.yaml",
+		"GET " + servicePath, "GET /v2/nothing", "DELETE " + accessPath, "GET /metrics", "GET /openapi.yaml",
 		"GET " + edge1 + "/bundle", "GET /v2/backup", "GET /v2/watch?sinceRevision=1",
 	} {
 		t.Run(request, func(t *testing.T) {

@@ -46,14 +46,14 @@ func rollBackObject(r *request) (*rest.Response, error) {
 // that is committed before it gives up: the client may know a version from another
 // node.
 func (r *request) findVersion(p intent.Path, version string) (*intent.Object, error) {
-	if o := r.Set.Version(p, version); o != nil {
+	if o := r.State.Version(p, version); o != nil {
 		return o, nil
 	}
 	if err := r.Barrier(); err != nil {
 		return nil, err
 	}
-	r.Set = r.Store.Set()
-	if o := r.Set.Version(p, version); o != nil {
+	r.State = r.Store.State()
+	if o := r.State.Version(p, version); o != nil {
 		return o, nil
 	}
 	return nil, intent.Errorf(intent.NotFound, "version %q of the %s does not exist, or is no longer kept: see the object's history for its versions", version, p.Kind().Noun())
@@ -97,8 +97,8 @@ func restoreIntent(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	done, err := r.commit(func(set *state.Set) (rules.Command, error) {
-		ops, err := restoreOperations(set, earlier, top)
+	done, err := r.commit(func(st *state.State) (rules.Command, error) {
+		ops, err := restoreOperations(st, earlier, top)
 		return pipeline.Transaction(ops...), err
 	}, options)
 	if err != nil || !done.isStored() {
@@ -114,14 +114,14 @@ func restoreIntent(r *request) (*rest.Response, error) {
 }
 
 // restoreOperations returns the operations that restore an intent, if they are legal.
-func restoreOperations(set, earlier *state.Set, top intent.Path) ([]intent.Op, error) {
-	for _, o := range rolloutsWithin(set, top) {
+func restoreOperations(st, earlier *state.State, top intent.Path) ([]intent.Op, error) {
+	for _, o := range rolloutsWithin(st, top) {
 		if o.Spec.(*intent.RolloutSpec).Progress.Phase != waves.RollingBack {
 			return nil, intent.Errorf(intent.Conflict, "rollout %s would change the %s again: abort it first", o.Path.Name(), top.Kind().Noun())
 		}
 	}
-	// An inbound into which the store writes a limit is not restored with its client.
-	ops := slices.DeleteFunc(rules.OpsToRestore(set, earlier, top), func(op intent.Op) bool { return !op.Path.IsWithin(top) })
+	// A service into which the store writes a limit is not restored with its client.
+	ops := slices.DeleteFunc(rules.OpsToRestore(st, earlier, top), func(op intent.Op) bool { return !op.Path.IsWithin(top) })
 	for _, op := range ops {
 		if op.Object == nil {
 			continue

@@ -23,7 +23,7 @@ func TestRollback(t *testing.T) {
 	diff(t, "rolled back", []any{"n1", `"3"`}, []any{network(back), back.header.Get("ETag")})
 	s.must(200, "PUT", edge1, clusterBody("n3"))
 	again := s.must(200, "POST", rollback, first, `If-Match: "2"`, "Idempotency-Key: k")
-	diff(t, "a repetition changes nothing", []any{"n3", intent.Revision(4)}, []any{network(again), s.store.Set().Revision()})
+	diff(t, "a repetition changes nothing", []any{"n3", intent.Revision(4)}, []any{network(again), s.store.State().Revision()})
 
 	s.must(204, "DELETE", edge1, "")
 	risen := s.must(201, "POST", rollback, `{"resourceVersion":"4"}`)
@@ -41,20 +41,20 @@ func TestRollback(t *testing.T) {
 func TestRollbackValidatesAgain(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	old := *s.store.Set().Get(inboundPath)
-	spec := *old.Spec.(*intent.InboundSpec)
+	old := *s.store.State().Get(servicePath)
+	spec := *old.Spec.(*intent.ServiceSpec)
 	spec.Port = 0 // as if an earlier release had accepted it
 	old.Spec = &spec
-	s.as("", intent.Op{Method: intent.Put, Path: inboundPath, Object: &old})
-	s.must(200, "PUT", inboundPath, strings.Replace(inboundBody, `"port"`, `"globalName":"basket.example","port"`, 1))
+	s.as("", intent.Op{Method: intent.Put, Path: servicePath, Object: &old})
+	s.must(200, "PUT", servicePath, strings.Replace(serviceBody, `"port"`, `"globalName":"basket.example","port"`, 1))
 	diff(t, "illegal by now", problemJSON(422, `version 8 can't be written again: the inbound intent is invalid`,
 		"/resourceVersion", "/spec/port: must be from 1 to 65535, is 0"),
-		s.must(422, "POST", inboundPath+"/rollback", `{"resourceVersion":"8"}`).problem(t))
+		s.must(422, "POST", servicePath+"/rollback", `{"resourceVersion":"8"}`).problem(t))
 
-	s.must(201, "POST", inboundsPath, `{"metadata":{"name":"cart"},"spec":{"app":"basket","appLabel":"app=cart","serviceName":"cart","globalName":"basket.shop.mesh.internal","port":8080,"protocol":"HTTP"}}`)
+	s.must(201, "POST", servicesPath, `{"metadata":{"name":"cart"},"spec":{"app":"basket","appLabel":"app=cart","serviceName":"cart","globalName":"basket.shop.mesh.internal","port":8080,"protocol":"HTTP"}}`)
 	diff(t, "taken by now", problemJSON(409, `version 5 can't be written again: it conflicts with another intent`,
-		"/resourceVersion", `/spec/serviceName: host "basket.shop.mesh.internal" is claimed by `+inboundsPath+`/cart: choose another globalName, or add the port to that intent's ports`),
-		s.must(409, "POST", inboundPath+"/rollback", `{"resourceVersion":"5"}`).problem(t))
+		"/resourceVersion", `/spec/serviceName: host "basket.shop.mesh.internal" is claimed by `+servicesPath+`/cart: choose another globalName, or add the port to that intent's ports`),
+		s.must(409, "POST", servicePath+"/rollback", `{"resourceVersion":"5"}`).problem(t))
 }
 
 // TestRollbackKeepsPrivateKey checks that the history shows no private key, and that a
@@ -65,20 +65,20 @@ func TestRollbackKeepsPrivateKey(t *testing.T) {
 	s.must(200, "PUT", edge1, `{"metadata":{"name":"edge-1"},"spec":{"gateways":[{"name":"ingressgateway","role":"ingress","addresses":["203.0.113.1"]}]}}`)
 	cert1, key1, secret1 := keyPair(t)
 	cert2, key2, secret2 := keyPair(t)
-	s.must(200, "PUT", inboundPath, exposed(cert1, key1))
-	s.must(200, "PUT", inboundPath, exposed(cert2, key2))
+	s.must(200, "PUT", servicePath, exposed(cert1, key1))
+	s.must(200, "PUT", servicePath, exposed(cert2, key2))
 	answers := []string{
-		s.must(200, "GET", inboundPath+"/history", "").body,
-		s.must(200, "POST", inboundPath+"/rollback?dryRun=true", `{"resourceVersion":"9"}`).body,
-		s.must(200, "POST", inboundPath+"/rollback", `{"resourceVersion":"9"}`).body,
-		s.must(200, "GET", inboundPath+"/history", "").body,
+		s.must(200, "GET", servicePath+"/history", "").body,
+		s.must(200, "POST", servicePath+"/rollback?dryRun=true", `{"resourceVersion":"9"}`).body,
+		s.must(200, "POST", servicePath+"/rollback", `{"resourceVersion":"9"}`).body,
+		s.must(200, "GET", servicePath+"/history", "").body,
 	}
 	for _, a := range answers {
 		if strings.Contains(a, secret1) || strings.Contains(a, secret2) || !strings.Contains(a, "sha256:") {
 			t.Errorf("a response has a key, or no fingerprint: %s", a)
 		}
 	}
-	diff(t, "the key", key1, s.store.Set().Get(inboundPath).Spec.(*intent.InboundSpec).External.ExternalCerts.ServicePrivateKey)
+	diff(t, "the key", key1, s.store.State().Get(servicePath).Spec.(*intent.ServiceSpec).External.ExternalCerts.ServicePrivateKey)
 }
 
 // TestRestoreGroup goes back and forth between moments at which a service was open, closed and gone.
@@ -90,9 +90,9 @@ func TestRestoreGroup(t *testing.T) {
 	for _, write := range [][3]string{
 		{"PUT", canaryPath, canary},
 		{"DELETE", clientPath + "?cascade=true"},
-		{"DELETE", inboundPath + "?cascade=true"},
-		{"PUT", inboundPath, s.must(200, "GET", inboundPath, "").body},
-		{"PUT", inboundPath + "2", strings.Replace(s.must(200, "GET", inboundPath, "").body, `"basket"`, `"basket2"`, 1)},
+		{"DELETE", servicePath + "?cascade=true"},
+		{"PUT", servicePath, s.must(200, "GET", servicePath, "").body},
+		{"PUT", servicePath + "2", strings.Replace(s.must(200, "GET", servicePath, "").body, `"basket"`, `"basket2"`, 1)},
 		{"PUT", clientPath, s.must(200, "GET", clientPath, "").body},
 		{"DELETE", groupPath + "?cascade=true"},
 	} {
@@ -129,9 +129,9 @@ func TestRestoreClientKeepsService(t *testing.T) {
 	s.fleet()
 	earlier := s.currentRevision()
 	s.must(200, "PUT", edge1+"?confirm=true", `{"metadata":{"name":"edge-1"},"spec":{"gateways":[{"name":"ingressgateway","role":"ingress","addresses":["203.0.113.1"]}]}}`)
-	s.must(200, "PUT", inboundPath+"?confirm=true", strings.Replace(inboundBody, `"HTTP"`, `"HTTP","externalSupport":true,"externalName":"basket.example"`, 1))
+	s.must(200, "PUT", servicePath+"?confirm=true", strings.Replace(serviceBody, `"HTTP"`, `"HTTP","externalSupport":true,"externalName":"basket.example"`, 1))
 	s.must(200, "PUT", clientPath+"?confirm=true", `{"metadata":{"name":"web"},"spec":{"app":"web","appLabel":"app=web","namespaces":[],"cidrs":["192.0.2.0/24"]}}`)
 	s.must(200, "POST", clientPath+"/restore?confirm=true", `{"to":`+earlier+`}`)
-	spec := s.must(200, "GET", inboundPath, "").member(t, "spec").(map[string]any)
+	spec := s.must(200, "GET", servicePath, "").member(t, "spec").(map[string]any)
 	diff(t, "the service", []any{"basket.example", map[string]any{"clientsOnly": true}}, []any{spec["externalName"], spec["external"]})
 }

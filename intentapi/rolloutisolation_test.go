@@ -187,7 +187,7 @@ func TestFailuresCountForTheirOwnProject(t *testing.T) {
 	root, bank := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("editor-elsewhere"))
 	root.must(200, "POST", "/v2/transactions", tx(append(putService("bank", "old", ""), putService("bank", "kept", "")...)...))
 	policyOf := func(group string) response.ObjectRef {
-		for o := range s.snapshots.Build(s.store.Set(), edge1).Resources(resource.AuthorizationPolicy).All() {
+		for o := range s.snapshots.Build(s.store.State(), edge1).Resources(resource.AuthorizationPolicy).All() {
 			if strings.HasPrefix(string(o.Origins[0]), group) {
 				return response.ObjectRef{Kind: o.Type.Kind, Namespace: o.Namespace, Name: o.Name}
 			}
@@ -209,16 +209,16 @@ func TestFailuresCountForTheirOwnProject(t *testing.T) {
 	}
 	ofShop, madeUp := failed(policyOf(groupPath)), failed(response.ObjectRef{Kind: "Service", Namespace: "bank", Name: "unknown"})
 	added := policyOf(groupOf("bank", "api"))
-	const refusal = "Rejected the installer could not apply "
+	const rejection = "Rejected the installer could not apply "
 	for _, tc := range []struct{ objects, want string }{
 		{ofShop, "InSync"},
 		{madeUp, "InSync"},
 		{failed(response.ObjectRef{Kind: "Secret", Name: "*"}), "InSync"},
 		{strings.Repeat(ofShop+",", 30) + ofShop, "InSync"},
 		{strings.Repeat(madeUp+",", 30) + madeUp, "Pending the installer could not apply more objects than before, and the report names only some of them"},
-		{ofShop + "," + failed(added), refusal + "AuthorizationPolicy bank/" + added.Name + ": no"},
-		{failed(deleted), refusal + "an object of another intent: see the cluster's status"},
-		{failed(policyOf(groupOf("bank", "kept"))), refusal + "an object of another intent: see the cluster's status"},
+		{ofShop + "," + failed(added), rejection + "AuthorizationPolicy bank/" + added.Name + ": no"},
+		{failed(deleted), rejection + "an object of another intent: see the cluster's status"},
+		{failed(policyOf(groupOf("bank", "kept"))), rejection + "an object of another intent: see the cluster's status"},
 		{"", "InSync"},
 	} {
 		bundle := root.must(200, "GET", edge1+"/bundle", "")
@@ -228,7 +228,7 @@ func TestFailuresCountForTheirOwnProject(t *testing.T) {
 
 	root.must(201, "PUT", canaryPath, canary)
 	root.waitForSnapshots()
-	snap := s.snapshots.Build(s.store.Set(), edge1)
+	snap := s.snapshots.Build(s.store.State(), edge1)
 	for _, typ := range []resource.TypeID{resource.VirtualService, resource.Sidecar} {
 		name, version := resource.Types[typ].GroupKind(), snap.XDSResources(typ).Version()
 		connection.Sent(name, version, snap.Revision)

@@ -24,15 +24,15 @@ import (
 )
 
 // describeRollout returns a rollout as clients see it. states are those of its clusters, or nil.
-func describeRollout(set *state.Set, o *intent.Object, states map[string]response.RolloutCluster) *response.Rollout {
+func describeRollout(st *state.State, o *intent.Object, states map[string]response.RolloutCluster) *response.Rollout {
 	out := outlineRollout(o)
-	out.Steps, out.Clusters = groupSteps(set, out.Steps, states, &out.ClusterGroups)
+	out.Steps, out.Clusters = groupSteps(st, out.Steps, states, &out.ClusterGroups)
 	return out
 }
 
 // groupSteps returns steps that name the clusters with equal states once, and the states by these
 // names. It adds the members to groups.
-func groupSteps(set *state.Set, steps []waves.Step, states map[string]response.RolloutCluster, groups *[]response.ClusterGroup) ([]waves.Step, map[string]response.RolloutCluster) {
+func groupSteps(st *state.State, steps []waves.Step, states map[string]response.RolloutCluster, groups *[]response.ClusterGroup) ([]waves.Step, map[string]response.RolloutCluster) {
 	steps, named := slices.Clone(steps), map[string]response.RolloutCluster{}
 	for i := range steps {
 		step := &steps[i]
@@ -47,7 +47,7 @@ func groupSteps(set *state.Set, steps []waves.Step, states map[string]response.R
 		}
 		step.Clusters, step.Required = nil, maps.Clone(step.Required)
 		for _, c := range order {
-			for _, name := range set.NameClusters(groups, rollout.ClusterPaths(byState[c])) {
+			for _, name := range st.NameClusters(groups, rollout.ClusterPaths(byState[c])) {
 				if step.Clusters = append(step.Clusters, name); c.State != "" {
 					named[name] = c
 				}
@@ -55,7 +55,7 @@ func groupSteps(set *state.Set, steps []waves.Step, states map[string]response.R
 		}
 		slices.SortFunc(step.Clusters, natural.Compare)
 		for _, phase := range slices.Sorted(maps.Keys(step.Required)) {
-			step.Required[phase] = set.NameClusters(groups, rollout.ClusterPaths(step.Required[phase]))
+			step.Required[phase] = st.NameClusters(groups, rollout.ClusterPaths(step.Required[phase]))
 		}
 	}
 	return steps, named
@@ -136,14 +136,14 @@ func (r *request) canAudit(e *state.HistoryEntry) bool {
 	if e.By == rollout.Author || e.Effect == intent.Deleted {
 		return false
 	}
-	o := cmp.Or(e.Before, r.Set.Get(e.Path))
-	return o != nil && r.canReadRollout(o) || r.Caller.HasRole(r.Set, intent.EditAllProjects)
+	o := cmp.Or(e.Before, r.State.Get(e.Path))
+	return o != nil && r.canReadRollout(o) || r.Caller.HasRole(r.State, intent.EditAllProjects)
 }
 
 // listRollouts returns the rollouts that the caller may read, the newest first.
 func listRollouts(r *request) (*rest.Response, error) {
 	out := []*response.Rollout{}
-	for _, o := range slices.Backward(r.Set.Rollouts()) {
+	for _, o := range slices.Backward(r.State.Rollouts()) {
 		if r.canReadRollout(o) {
 			listed := outlineRollout(o)
 			listed.Steps = countSteps(listed.Steps)
@@ -156,13 +156,13 @@ func listRollouts(r *request) (*rest.Response, error) {
 // findRollout returns the rollout in the request's URL.
 func (r *request) findRollout() (*intent.Object, error) {
 	p, err := r.Path()
-	if err == nil && r.Set.Get(p) == nil { // another node may have started it just before
+	if err == nil && r.State.Get(p) == nil { // another node may have started it just before
 		err = r.catchUp()
 	}
 	if err != nil {
 		return nil, err
 	}
-	if o := r.Set.Get(p); o != nil && r.canReadRollout(o) {
+	if o := r.State.Get(p); o != nil && r.canReadRollout(o) {
 		return o, nil
 	}
 	return nil, objectNotFound(p)
@@ -178,10 +178,10 @@ func getRollout(r *request) (*rest.Response, error) {
 	message := ""
 	if spec := o.Spec.(*intent.RolloutSpec); !spec.Progress.Phase.IsFinal() {
 		r.Delivery.WaitForBuild(r.Context, o.Revision()) // if it takes too long, the clusters are Pending
-		states = r.Delivery.Rollout(r.Context, r.Set, o)
-		message = rollout.Explain(r.Set, spec, states, r.Now())
+		states = r.Delivery.Rollout(r.Context, r.State, o)
+		message = rollout.Explain(r.State, spec, states, r.Now())
 	}
-	out := describeRollout(r.Set, o, states)
+	out := describeRollout(r.State, o, states)
 	out.Message = message
 	return &rest.Response{Status: http.StatusOK, Body: out, ETag: o.Metadata.ResourceVersion}, nil
 }
@@ -212,7 +212,7 @@ func controlRollout(action waves.Action) handler {
 		if err != nil {
 			return nil, err
 		}
-		r.Set = r.Store.Set()
+		r.State = r.Store.State()
 		resp, err := getRollout(r)
 		if err != nil {
 			return nil, err
@@ -223,11 +223,11 @@ func controlRollout(action waves.Action) handler {
 }
 
 // rolloutsWithin returns the active rollouts that change an object or anything below it.
-func rolloutsWithin(set *state.Set, p intent.Path) []*intent.Object {
+func rolloutsWithin(st *state.State, p intent.Path) []*intent.Object {
 	if p == p.Project() {
-		return slices.DeleteFunc(set.ActiveRollouts(), func(o *intent.Object) bool { return !o.Spec.(*intent.RolloutSpec).HasProject(p) })
+		return slices.DeleteFunc(st.ActiveRollouts(), func(o *intent.Object) bool { return !o.Spec.(*intent.RolloutSpec).HasProject(p) })
 	}
-	return slices.DeleteFunc(set.RolloutsAt(p), func(o *intent.Object) bool {
+	return slices.DeleteFunc(st.RolloutsAt(p), func(o *intent.Object) bool {
 		spec := o.Spec.(*intent.RolloutSpec)
 		return !spec.Writes(p) && !slices.ContainsFunc(spec.Ops, func(op intent.Op) bool { return op.Path.IsWithin(p) })
 	})

@@ -7,7 +7,7 @@ import (
 )
 
 const (
-	canaryPath = inboundPath + "/routing-rules/canary"
+	canaryPath = servicePath + "/routing-rules/canary"
 	canary     = `{"metadata":{"name":"canary"},"spec":{"split":[{"weight":100,"version":{"labels":{"version":"v2"}}}]}}`
 
 	otherCanary = `{"metadata":{"name":"canary"},"spec":{"split":[{"weight":100,"version":{"labels":{"version":"v3"}}}]}}`

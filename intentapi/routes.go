@@ -92,8 +92,8 @@ func routes() []route {
 		{rest.Route{Method: "GET", Template: appIntentsTemplate + "/{appIntent}"}, getPart},
 		{rest.Route{Method: "PUT", Template: appIntentsTemplate + "/{appIntent}"}, writePart},
 		{rest.Route{Method: "DELETE", Template: appIntentsTemplate + "/{appIntent}"}, writePart},
-		{rest.Route{Method: "GET", Template: intent.KindAgentAuthority.Template(), Kind: intent.KindAgentAuthority}, getObject},
-		{rest.Route{Method: "PUT", Template: intent.KindAgentAuthority.Template(), Kind: intent.KindAgentAuthority}, putObject},
+		{rest.Route{Method: "GET", Template: intent.KindAgentCA.Template(), Kind: intent.KindAgentCA}, getObject},
+		{rest.Route{Method: "PUT", Template: intent.KindAgentCA.Template(), Kind: intent.KindAgentCA}, putObject},
 		{rest.Route{Method: "GET", Template: intent.KindAgent.Template(), Kind: intent.KindAgent}, getObject},
 		{rest.Route{Method: "POST", Template: clusterTemplate + "/join-tokens", Kind: intent.KindCluster}, createJoinToken},
 		{rest.Route{Method: "POST", Template: clusterTemplate + "/add", Kind: intent.KindCluster}, addCluster},
@@ -114,7 +114,7 @@ func routes() []route {
 	for _, action := range []waves.Action{waves.Pause, waves.Resume, waves.Promote, waves.Abort} {
 		all = append(all, route{rest.Route{Method: "POST", Template: intent.KindRollout.Template() + "/" + string(action), Kind: intent.KindRollout}, controlRollout(action)})
 	}
-	for _, k := range []intent.Kind{intent.KindGroup, intent.KindInbound, intent.KindClient} {
+	for _, k := range []intent.Kind{intent.KindGroup, intent.KindService, intent.KindClient} {
 		all = append(all, route{rest.Route{Method: "POST", Template: k.Template() + "/restore", Kind: k}, restoreIntent})
 	}
 	for _, implied := range impliedTemplates {

@@ -36,7 +36,7 @@ func (b *rowBuilder) deliveries() int {
 
 func (b *rowBuilder) deliveryStates() *delivery.States {
 	if b.states == nil {
-		b.states = b.Delivery.NewStates(b.Context, b.Set, b.CanRead)
+		b.states = b.Delivery.NewStates(b.Context, b.State, b.CanRead)
 	}
 	return b.states
 }
@@ -58,7 +58,7 @@ func (b *rowBuilder) build(o *intent.Object) ([]response.Column, response.Row) {
 	b.columns, b.row = nil, response.Row{Path: o.Path}
 	b.addNames(o.Path)
 	switch spec := o.Spec.(type) {
-	case *intent.InboundSpec:
+	case *intent.ServiceSpec:
 		b.addService(o, spec)
 	case *intent.ClientSpec:
 		b.addClient(o, spec)
@@ -67,19 +67,19 @@ func (b *rowBuilder) build(o *intent.Object) ([]response.Column, response.Row) {
 		b.add("Calls", describeAccessPoint(spec))
 	case *intent.RoutingRuleSpec:
 		b.addRoute(spec)
-	case *intent.OutboundSpec:
+	case *intent.ExternalServiceSpec:
 		b.add("Host", spec.ExternalServiceName)
 		b.add("Port", describePort(spec.Port, spec.Protocol))
 		b.add("App", spec.App)
-		b.add("Clusters", b.describeClusters(b.Set.OutboundClusters(o))...)
+		b.add("Clusters", b.describeClusters(b.State.ExternalServiceClusters(o))...)
 	case *intent.IstioResourceSpec:
 		b.add("Kind", spec.Resource.Kind)
-		b.add("Resource", strings.TrimPrefix(b.Set.ResourceNamespace(o)+"/"+spec.Resource.Metadata.Name, "/"))
-		b.add("Clusters", b.describeClusters(b.Set.SelectClusters(spec.Clusters))...)
+		b.add("Resource", strings.TrimPrefix(b.State.ResourceNamespace(o)+"/"+spec.Resource.Metadata.Name, "/"))
+		b.add("Clusters", b.describeClusters(b.State.SelectClusters(spec.Clusters))...)
 	case *intent.GroupSpec:
 		b.addGroup(o, spec)
 	case *intent.TrafficGroupSpec:
-		b.add("Services", b.count(intent.KindInbound, o.Path))
+		b.add("Services", b.count(intent.KindService, o.Path))
 	case *intent.ClusterSpec:
 		b.addCluster(o, spec)
 	case *intent.LogicalCloudSpec:
@@ -146,7 +146,7 @@ func (b *rowBuilder) addIntentState(p intent.Path) {
 	}
 }
 
-func (b *rowBuilder) addService(o *intent.Object, spec *intent.InboundSpec) {
+func (b *rowBuilder) addService(o *intent.Object, spec *intent.ServiceSpec) {
 	var ports []string
 	for _, p := range spec.AllPorts() {
 		ports = append(ports, describePort(p.Port, p.Protocol))
@@ -155,32 +155,32 @@ func (b *rowBuilder) addService(o *intent.Object, spec *intent.InboundSpec) {
 	if !intent.RestrictsCallers(o) {
 		clients = []string{"anybody"}
 	}
-	b.add("Host", b.Set.Host(o), b.Set.ExternalHost(o))
+	b.add("Host", b.State.Host(o), b.State.ExternalHost(o))
 	b.add("Port", ports...)
-	b.add("Clusters", b.describeClusters(b.Set.ServerClusters(o))...)
+	b.add("Clusters", b.describeClusters(b.State.ServerClusters(o))...)
 	b.add("Clients", clients...)
 	b.addWide("Routes", b.names(intent.KindRoutingRule, o.Path)...)
 	b.addWide("App", spec.App)
-	b.addWide("Namespace", b.Set.Namespace(o.Path))
+	b.addWide("Namespace", b.State.Namespace(o.Path))
 	b.addWide("Pods", spec.AppLabel)
 }
 
 func (b *rowBuilder) addClient(o *intent.Object, spec *intent.ClientSpec) {
 	calls := map[intent.Action][]string{}
-	for point := range b.Set.List(intent.KindAccessPoint, o.Path) {
+	for point := range b.State.List(intent.KindAccessPoint, o.Path) {
 		p := point.Spec.(*intent.AccessPointSpec)
 		calls[p.Action] = append(calls[p.Action], describeAccessPoint(p))
 	}
-	if !intent.RestrictsCallers(b.Set.Get(o.Path.Inbound())) {
+	if !intent.RestrictsCallers(b.State.Get(o.Path.Service())) {
 		calls[intent.Allow] = []string{"all calls (the service admits anybody)"}
-	} else if !b.Set.RestrictsClient(o) {
+	} else if !b.State.RestrictsClient(o) {
 		calls[intent.Allow] = []string{"all calls"}
 	} else if len(calls[intent.Allow]) == 0 {
 		calls[intent.Allow] = []string{"no calls"}
 	}
 	var clusters []string
 	if b.CanRead(intent.ClientGroup(o)) { // else they are the placements of another tenant
-		clusters = b.describeClusters(b.Set.ClientClusters(o))
+		clusters = b.describeClusters(b.State.ClientClusters(o))
 	}
 	b.add("App", spec.App)
 	b.add("Clusters", clusters...)
@@ -234,18 +234,18 @@ func (b *rowBuilder) addRoute(spec *intent.RoutingRuleSpec) {
 func (b *rowBuilder) addGroup(o *intent.Object, spec *intent.GroupSpec) {
 	var placements []string
 	for _, p := range spec.Placements {
-		placements = append(placements, p.App+" on "+strings.Join(b.describeClusters(b.Set.SelectClusters(p.Choice())), " and "))
+		placements = append(placements, p.App+" on "+strings.Join(b.describeClusters(b.State.SelectClusters(p.ClusterSelector())), " and "))
 	}
-	b.add("Namespace", b.Set.Namespace(o.Path))
+	b.add("Namespace", b.State.Namespace(o.Path))
 	b.add("Apps", fmt.Sprint(len(spec.Placements)))
-	b.add("Services", b.count(intent.KindInbound, o.Path))
-	b.add("Clusters", b.describeClusters(plan.GroupClusters(b.Set, o))...)
+	b.add("Services", b.count(intent.KindService, o.Path))
+	b.add("Clusters", b.describeClusters(plan.GroupClusters(b.State, o))...)
 	b.addWide("Placements", placements...)
 }
 
 func (b *rowBuilder) addProject(o *intent.Object) {
 	var grants intent.ProjectSpec
-	if spec := b.Set.Project(o.Path); spec != nil {
+	if spec := b.State.Project(o.Path); spec != nil {
 		grants = *spec
 	}
 	clusters := grants.Clusters
@@ -253,7 +253,7 @@ func (b *rowBuilder) addProject(o *intent.Object) {
 		clusters = append(slices.Clone(clusters), "clusters with "+strings.Join(describeLabels(s.MatchLabels), ","))
 	}
 	b.add("Groups", b.count(intent.KindGroup, o.Path))
-	b.add("Services", b.count(intent.KindInbound, o.Path))
+	b.add("Services", b.count(intent.KindService, o.Path))
 	b.add("Granted clusters", clusters...)
 	b.add("Granted namespaces", grants.Namespaces...)
 }
@@ -287,7 +287,7 @@ func (b *rowBuilder) addRoleBinding(spec *intent.RoleBindingSpec) {
 
 // names returns the names of the objects of a kind below a path, in natural order.
 func (b *rowBuilder) names(kind intent.Kind, below intent.Path) (names []string) {
-	for o := range b.Set.List(kind, below) {
+	for o := range b.State.List(kind, below) {
 		names = append(names, o.Path.Name())
 	}
 	slices.SortFunc(names, natural.Compare)
@@ -296,7 +296,7 @@ func (b *rowBuilder) names(kind intent.Kind, below intent.Path) (names []string)
 
 func (b *rowBuilder) count(kind intent.Kind, below intent.Path) string {
 	n := 0
-	for range b.Set.List(kind, below) {
+	for range b.State.List(kind, below) {
 		n++
 	}
 	return fmt.Sprint(n)
@@ -308,7 +308,7 @@ func (b *rowBuilder) describeClusters(clusters []intent.Path) (items []string) {
 		return []string{"no cluster"}
 	}
 	if len(clusters) > response.MaxNamedClusters {
-		return []string{b.Set.DescribeClusters(clusters)}
+		return []string{b.State.DescribeClusters(clusters)}
 	}
 	for _, p := range clusters {
 		items = append(items, document.Spellings(p)[0])

@@ -126,7 +126,7 @@ func (s *search) candidates(matchesName func(intent.Path) bool) iter.Seq[respons
 		}
 		isListed := map[intent.Path]bool{}
 		for p, absence := range s.absentPaths {
-			if !slices.Contains(s.kinds, p.Kind()) || !p.IsWithin(s.top) || isListed[p] || !s.CanRead(p) || !matches(p) || s.Set.Get(p) != nil {
+			if !slices.Contains(s.kinds, p.Kind()) || !p.IsWithin(s.top) || isListed[p] || !s.CanRead(p) || !matches(p) || s.State.Get(p) != nil {
 				continue
 			}
 			if isListed[p] = true; !yield(response.FoundObject{Path: p, Kind: p.Kind(), Absence: absence}) {
@@ -143,7 +143,7 @@ func (s *search) listInOwnProjects(k intent.Kind, top intent.Path) iter.Seq[*int
 		var after, readable intent.Path
 		for hasMore := true; hasMore; {
 			hasMore = false
-			for o := range s.Set.ListAfter(k, top, after) {
+			for o := range s.State.ListAfter(k, top, after) {
 				if project := o.Path.Project(); project != readable && project != o.Path {
 					if hasMore = !s.CanRead(o.Path); hasMore {
 						after = project + "0" // the character after the slash
@@ -172,13 +172,13 @@ func (s *search) absentPaths(yield func(intent.Path, response.Absence) bool) {
 		}
 		return true
 	}
-	for _, o := range s.Set.ActiveRollouts() {
+	for _, o := range s.State.ActiveRollouts() {
 		if !yieldWrites(o, response.InRollout) {
 			return
 		}
 	}
 	isSeen := map[intent.Path]bool{} // each step of a rollout has an entry with the same writes
-	for e := range s.Set.History() {
+	for e := range s.State.History() {
 		if e.Effect == intent.Deleted && !yield(e.Path, response.WasDeleted) {
 			return
 		}

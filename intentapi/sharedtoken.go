@@ -38,19 +38,19 @@ func createSharedToken(r *request) (*rest.Response, error) {
 	}
 	token, id, hash := access.NewSharedToken(spec.Provider)
 	spec.Hash = hash
-	put := r.Set.Replace(intent.SharedTokenPath(id), spec)
+	put := r.State.Replace(intent.SharedTokenPath(id), spec)
 	if err := put.Object.Validate(); err != nil {
 		return nil, err
 	}
 	if len(r.AgentHubs) == 0 {
 		return nil, errNoAgentHubs
 	}
-	return r.respondWithToken(func(authority *access.Authority) (*response.JoinToken, []intent.Op, error) {
+	return r.respondWithToken(func(ca *access.CA) (*response.JoinToken, []intent.Op, error) {
 		ops := append(r.deleteOldSharedTokens(), put)
-		if r.Set.Len(intent.KindSharedToken)-len(ops)+1 >= maxJoinTokens {
+		if r.State.Len(intent.KindSharedToken)-len(ops)+1 >= maxJoinTokens {
 			return nil, nil, intent.Errorf(intent.Conflict, "the store has %d shared tokens, which is the limit: revoke one", maxJoinTokens)
 		}
-		answer := &response.JoinToken{Cluster: spec.Provider + "/" + access.AnyCluster, ID: id, Token: authority.Pin(token), ExpiresAt: spec.ExpiresAt}
+		answer := &response.JoinToken{Cluster: spec.Provider + "/" + access.AnyCluster, ID: id, Token: ca.Pin(token), ExpiresAt: spec.ExpiresAt}
 		answer.Script, err = charts.SharedScript(spec, r.invitation(answer))
 		return answer, ops, err
 	})
@@ -60,10 +60,10 @@ func createSharedToken(r *request) (*rest.Response, error) {
 // waits.
 func (r *request) deleteOldSharedTokens() (ops []intent.Op) {
 	isNeeded := map[string]bool{}
-	for _, request := range r.Set.JoinRequests(intent.JoinRequestsPath, r.Now()) {
+	for _, request := range r.State.JoinRequests(intent.JoinRequestsPath, r.Now()) {
 		isNeeded[request.SharedToken] = true
 	}
-	for o := range r.Set.List(intent.KindSharedToken, "") {
+	for o := range r.State.List(intent.KindSharedToken, "") {
 		if !isNeeded[o.Path.Name()] && r.Now().Sub(o.Spec.(*intent.SharedTokenSpec).ExpiresAt) > tokenMemory {
 			ops = append(ops, state.DeleteOp(o))
 		}
@@ -74,7 +74,7 @@ func (r *request) deleteOldSharedTokens() (ops []intent.Op) {
 // listSharedTokens describes all shared tokens.
 func listSharedTokens(r *request) (*rest.Response, error) {
 	tokens := []response.SharedToken{}
-	for o := range r.Set.List(intent.KindSharedToken, "") {
+	for o := range r.State.List(intent.KindSharedToken, "") {
 		t := o.Spec.(*intent.SharedTokenSpec)
 		tokens = append(tokens, response.SharedToken{ID: o.Path.Name(), Provider: t.Provider, Labels: t.Labels, TrustDomainSuffix: t.TrustDomainSuffix, ExpiresAt: t.ExpiresAt})
 	}

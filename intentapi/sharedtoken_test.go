@@ -50,8 +50,8 @@ func TestSharedTokenRefuses(t *testing.T) {
 // TestScriptNeedsAddress checks that a node which can't write a working script stores nothing.
 func TestScriptNeedsAddress(t *testing.T) {
 	s := start(t, func(c *intentapi.Config, _ *raftstore.Config) { c.AgentHubs = nil })
-	before := s.store.Set().Revision()
+	before := s.store.State().Revision()
 	s.must(409, "POST", clustersPath+"/edge-1/add", `{}`)
 	s.must(409, "POST", "/v2/shared-tokens", `{"spec":{"provider":"acme"}}`)
-	diff(t, "the revision", before, s.store.Set().Revision())
+	diff(t, "the revision", before, s.store.State().Revision())
 }

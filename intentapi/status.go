@@ -17,10 +17,10 @@ import (
 
 // getFleetStatus returns totals, and the clusters that need attention.
 func getFleetStatus(r *request) (*rest.Response, error) {
-	out := r.Delivery.Fleet(r.Context, r.Set, r.MaxPage)
+	out := r.Delivery.Fleet(r.Context, r.State, r.MaxPage)
 	out.Member, out.Objects = r.Member, map[intent.Kind]int{}
 	for _, k := range intent.Kinds {
-		out.Objects[k] = r.Set.Len(k)
+		out.Objects[k] = r.State.Len(k)
 	}
 	if r.Orchestrators != nil {
 		out.Orchestrators = r.Orchestrators()
@@ -34,11 +34,11 @@ func getClusterStatus(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	out := r.Delivery.Cluster(r.Context, r.Set, p, func(intents ...intent.Path) bool { return r.CanSee(p, intents...) })
+	out := r.Delivery.Cluster(r.Context, r.State, p, func(intents ...intent.Path) bool { return r.CanSee(p, intents...) })
 	if out.Agent != nil {
-		out.Findings = r.Delivery.Findings(r.Set, &out, r.readerOf(p))
+		out.Findings = r.Delivery.Findings(r.State, &out, r.readerOf(p))
 	}
-	out.DNSNames = r.clusterDNSNames(r.Set.Get(p))
+	out.DNSNames = r.clusterDNSNames(r.State.Get(p))
 	return &rest.Response{Status: http.StatusOK, Body: out}, nil
 }
 
@@ -53,7 +53,7 @@ func getIntentStatus(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	since := r.Set.Revision()
+	since := r.State.Revision()
 	status, err := r.intentStatus(p, since)
 	if err == nil && wait && !status.IsFinal() {
 		status, err = r.waitForDelivery(p, since)
@@ -92,8 +92,8 @@ func (r *request) waitForDelivery(p intent.Path, since intent.Revision) (*respon
 		case <-r.Context.Done():
 			return nil, r.Context.Err()
 		}
-		r.Set = r.Store.Set()
-		if err := r.Authorize(r.Set); err != nil { // the caller may have lost its role while it waited
+		r.State = r.Store.State()
+		if err := r.Authorize(r.State); err != nil { // the caller may have lost its role while it waited
 			return nil, err
 		}
 		start := time.Now()
@@ -107,29 +107,29 @@ func (r *request) waitForDelivery(p intent.Path, since intent.Revision) (*respon
 // intentStatus returns the delivery of an intent to each cluster now. since is the revision at
 // which the request began.
 func (r *request) intentStatus(p intent.Path, since intent.Revision) (*response.IntentStatus, error) {
-	if !hasIntent(r.Set, p) {
+	if !hasIntent(r.State, p) {
 		return r.deletionStatus(p, since)
 	}
-	object := cmp.Or(r.Set.Get(p), &intent.Object{}) // a project has none
-	warnings, err := lint.Warnings(r.Context, r.Set, p)
+	object := cmp.Or(r.State.Get(p), &intent.Object{}) // a project has none
+	warnings, err := lint.Warnings(r.Context, r.State, p)
 	if err != nil {
 		return nil, err
 	}
-	out := &response.IntentStatus{Path: p, Revision: r.Set.Revision(), Warnings: delivery.ReadableProblems(warnings, r.CanRead)}
-	out.Warnings = append(out.Warnings, delivery.ReadableProblems(r.Delivery.RetentionWarnings(r.Context, r.Set, p), r.CanRead)...)
-	for _, o := range rolloutsWithin(r.Set, p) {
+	out := &response.IntentStatus{Path: p, Revision: r.State.Revision(), Warnings: delivery.ReadableProblems(warnings, r.CanRead)}
+	out.Warnings = append(out.Warnings, delivery.ReadableProblems(r.Delivery.DrainingRouteWarnings(r.Context, r.State, p), r.CanRead)...)
+	for _, o := range rolloutsWithin(r.State, p) {
 		out.Warnings = append(out.Warnings, response.IntentProblem{Intent: p, Message: "rollout " + o.Path.Name() + " changes it: the configuration of some clusters differs from the stored one"})
 	}
-	out.Clusters, out.ClusterGroups, out.SilentMembers = r.Delivery.Intent(r.Context, r.Set, p, 0, since, r.CanRead)
-	out.DNSNames = r.dnsNames(r.inboundsAt(p))
-	if p.Kind() == intent.KindInbound {
-		for _, other := range r.Set.InboundsOfService(object) {
+	out.Clusters, out.ClusterGroups, out.SilentMembers = r.Delivery.Intent(r.Context, r.State, p, 0, since, r.CanRead)
+	out.DNSNames = r.dnsNames(r.servicesAt(p))
+	if p.Kind() == intent.KindService {
+		for _, other := range r.State.IntentsOfService(object) {
 			if other.Path != p && r.CanRead(other.Path) {
 				out.SameService = append(out.SameService, other.Path)
 			}
 		}
 	}
-	if client, ok := object.Spec.(*intent.ClientSpec); ok && len(r.Set.ClientClusters(object)) == 0 {
+	if client, ok := object.Spec.(*intent.ClientSpec); ok && len(r.State.ClientClusters(object)) == 0 {
 		out.Message = "its app " + client.App + " runs on no registered cluster, so there is nothing to generate for its calls"
 	} else if len(out.Clusters) == 0 && p.Kind() == intent.KindGenerator {
 		out.Message = "it has given no cluster any object yet"
@@ -139,13 +139,13 @@ func (r *request) intentStatus(p intent.Path, since intent.Revision) (*response.
 	return out, nil
 }
 
-// inboundsAt returns the inbound that p is, or those below it that the caller may read.
-func (r *request) inboundsAt(p intent.Path) []*intent.Object {
-	if p.Kind() == intent.KindInbound {
-		return []*intent.Object{r.Set.Get(p)}
+// servicesAt returns the service that p is, or those below it that the caller may read.
+func (r *request) servicesAt(p intent.Path) []*intent.Object {
+	if p.Kind() == intent.KindService {
+		return []*intent.Object{r.State.Get(p)}
 	}
 	var out []*intent.Object
-	for o := range r.Set.List(intent.KindInbound, p) {
+	for o := range r.State.List(intent.KindService, p) {
 		if r.CanRead(o.Path) {
 			out = append(out, o)
 		}
@@ -159,31 +159,31 @@ func (r *request) clusterDNSNames(cluster *intent.Object) []response.DNSName {
 	if zone == nil || !zone.IsRFC2136() {
 		return nil
 	}
-	var inbounds []*intent.Object
-	for _, unit := range plan.ClusterUnits(r.Set, cluster.Path) {
-		o := r.Set.Get(unit)
-		if o.Kind() != intent.KindInbound || !r.CanSee(cluster.Path, unit) || !zone.Contains(r.Set.ExternalHost(o)) {
+	var services []*intent.Object
+	for _, unit := range plan.ClusterUnits(r.State, cluster.Path) {
+		o := r.State.Get(unit)
+		if o.Kind() != intent.KindService || !r.CanSee(cluster.Path, unit) || !zone.Contains(r.State.ExternalHost(o)) {
 			continue
 		}
-		if r.Set.IsAppOnCluster(unit.Group(), o.Spec.(*intent.InboundSpec).App, cluster) { // else only its clients run there
-			inbounds = append(inbounds, o)
+		if r.State.IsAppOnCluster(unit.Group(), o.Spec.(*intent.ServiceSpec).App, cluster) { // else only its clients run there
+			services = append(services, o)
 		}
 	}
-	return r.dnsNames(inbounds)
+	return r.dnsNames(services)
 }
 
-// dnsNames returns the state of the external names of some inbounds, at most one page.
-func (r *request) dnsNames(inbounds []*intent.Object) []response.DNSName {
+// dnsNames returns the state of the external names of some services, at most one page.
+func (r *request) dnsNames(services []*intent.Object) []response.DNSName {
 	if r.DNSNames == nil {
 		return nil
 	}
 	var names []string
-	for _, o := range inbounds {
-		if host := r.Set.ExternalHost(o); host != "" {
+	for _, o := range services {
+		if host := r.State.ExternalHost(o); host != "" {
 			names = append(names, host)
 		}
 	}
 	slices.Sort(names)
 	names = slices.Compact(names)
-	return r.DNSNames.Status(r.Context, r.Set, names[:min(len(names), r.MaxPage)])
+	return r.DNSNames.Status(r.Context, r.State, names[:min(len(names), r.MaxPage)])
 }

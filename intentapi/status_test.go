@@ -28,16 +28,16 @@ func (s *server) states(path string) map[string]string {
 	return out
 }
 
-// TestStatusOfSameService checks that the status of an inbound names the others that
+// TestStatusOfSameService checks that the status of a service intent names the others that
 // describe its service, and shows the objects that are generated from all of them.
 func TestStatusOfSameService(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	alone := s.must(200, "GET", inboundPath+"/status", "").decoded(t).(map[string]any)
+	alone := s.must(200, "GET", servicePath+"/status", "").decoded(t).(map[string]any)
 	diff(t, "alone", nil, alone["sameService"])
-	more := inboundPath + "-more"
-	s.must(201, "PUT", more, strings.NewReplacer(`"name":"basket"`, `"name":"basket-more"`, "8080", "8081").Replace(inboundBody))
-	for path, other := range map[string]string{inboundPath: more, more: inboundPath} {
+	more := servicePath + "-more"
+	s.must(201, "PUT", more, strings.NewReplacer(`"name":"basket"`, `"name":"basket-more"`, "8080", "8081").Replace(serviceBody))
+	for path, other := range map[string]string{servicePath: more, more: servicePath} {
 		status := s.must(200, "GET", path+"/status", "").decoded(t).(map[string]any)
 		diff(t, "same service", []any{other}, status["sameService"])
 		var kinds []string
@@ -55,14 +55,14 @@ func TestStatusOfSameService(t *testing.T) {
 func TestStatus(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	diff(t, "before any edge", map[string]string{"acme/edge-1": "Pending", "acme/edge-2": "Pending"}, s.states(inboundPath))
+	diff(t, "before any edge", map[string]string{"acme/edge-1": "Pending", "acme/edge-2": "Pending"}, s.states(servicePath))
 	fleet := s.must(200, "GET", "/v2/status", "").decoded(t).(map[string]any)
 	diff(t, "fleet", parse(t, `{"total":2,"connected":0,"disconnected":0,"neverSeen":2,"behind":2,"withProblems":0,"unknown":0,"needsAttention":2}`), fleet["clusters"])
 	diff(t, "objects", parse(t, `{"AccessPoint":1,"Client":1,"Cluster":2,"DeploymentIntentGroup":1,"Generator":0,"InboundIntent":1,"IstioResource":0,"LogicalCloud":0,"Project":0,"OutboundIntent":0,"RoleBinding":0,"RoutingRule":0,"TrafficGroupIntent":1}`), fleet["objects"])
 
 	path := intent.ClusterPath("acme", "edge-1")
 	edge := s.tracker.Connect(path, response.Peer{Address: "192.0.2.50:1234", Protocol: "sotw"})
-	snap := s.snapshots.Build(s.store.Set(), path)
+	snap := s.snapshots.Build(s.store.State(), path)
 	var names []string
 	for _, typ := range resource.XDSTypes {
 		if snap.Resources(typ.ID).Len() > 0 {
@@ -71,7 +71,7 @@ func TestStatus(t *testing.T) {
 			edge.Sent(name, snap.Resources(typ.ID).Version(), snap.Revision)
 		}
 	}
-	diff(t, "sent", "Sent", s.states(inboundPath)["acme/edge-1"])
+	diff(t, "sent", "Sent", s.states(servicePath)["acme/edge-1"])
 	for i, name := range names {
 		typ := resource.Types[slices.IndexFunc(resource.Types[:], func(t *resource.Type) bool { return t.Group+"/"+t.Kind == name })]
 		if i == 0 {
@@ -80,7 +80,7 @@ func TestStatus(t *testing.T) {
 		}
 		edge.Acknowledged(name, snap.Resources(typ.ID).Version())
 	}
-	diff(t, "rejected", "Rejected", s.states(inboundPath)["acme/edge-1"])
+	diff(t, "rejected", "Rejected", s.states(servicePath)["acme/edge-1"])
 	status := s.must(200, "GET", edge1+"/status", "").decoded(t).(map[string]any)
 	diff(t, "connectivity", "Connected", status["connectivity"])
 	diff(t, "types behind", 1.0, status["lag"].(map[string]any)["types"])
@@ -88,7 +88,7 @@ func TestStatus(t *testing.T) {
 		typ := resource.Types[slices.IndexFunc(resource.Types[:], func(t *resource.Type) bool { return t.Group+"/"+t.Kind == name })]
 		edge.Acknowledged(name, snap.Resources(typ.ID).Version())
 	}
-	diff(t, "acknowledged", map[string]string{"acme/edge-1": "InSync", "acme/edge-2": "Pending"}, s.states(inboundPath))
+	diff(t, "acknowledged", map[string]string{"acme/edge-1": "InSync", "acme/edge-2": "Pending"}, s.states(servicePath))
 	diff(t, "with the group's namespace", map[string]string{"acme/edge-1": "InSync", "acme/edge-2": "Pending"}, s.states(groupPath))
 	status = s.must(200, "GET", edge1+"/status", "").decoded(t).(map[string]any)
 	diff(t, "lag", parse(t, `{"types":0}`), status["lag"])
@@ -120,7 +120,7 @@ func TestIntentStatus(t *testing.T) {
 	}
 	// A cluster that gets only bundles never acknowledges anything.
 	s.must(200, "PUT", edge1, `{"metadata":{"name":"edge-1"},"spec":{"network":"n1","delivery":"bundle","gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.1"]}]}}`)
-	diff(t, "only the bundle", "Pending", s.states(inboundPath)["acme/edge-1"])
+	diff(t, "only the bundle", "Pending", s.states(servicePath)["acme/edge-1"])
 	status := s.must(200, "GET", edge1+"/status", "").decoded(t).(map[string]any)
 	diff(t, "lag with only bundles", parse(t, `{"types":0}`), status["lag"])
 
@@ -129,7 +129,7 @@ func TestIntentStatus(t *testing.T) {
 	s.must(200, "PUT", groupPath+"?confirm=true", `{"metadata":{"name":"production"},"spec":{"namespace":"shop","placements":[
 		{"app":"basket","clusters":[{"clusterProvider":"acme","cluster":"edge-3"}]},
 		{"app":"web","clusters":[{"clusterProvider":"acme","cluster":"edge-2"}]}],"serviceAccounts":{"web":"web"}}}`)
-	report = s.must(200, "GET", inboundPath+"/status", "").decoded(t).(map[string]any)
+	report = s.must(200, "GET", servicePath+"/status", "").decoded(t).(map[string]any)
 	problems := 0
 	for _, c := range report["clusters"].([]any) {
 		problems += len(c.(map[string]any)["problems"].([]any))
@@ -139,16 +139,16 @@ func TestIntentStatus(t *testing.T) {
 	}
 
 	// An app that runs on no cluster.
-	s.must(201, "POST", inboundsPath, `{"metadata":{"name":"lone"},"spec":{"app":"lone","appLabel":"a=b","serviceName":"lone","port":1,"protocol":"TCP"}}`)
-	report = s.must(200, "GET", inboundsPath+"/lone/status", "").decoded(t).(map[string]any)
+	s.must(201, "POST", servicesPath, `{"metadata":{"name":"lone"},"spec":{"app":"lone","appLabel":"a=b","serviceName":"lone","port":1,"protocol":"TCP"}}`)
+	report = s.must(200, "GET", servicesPath+"/lone/status", "").decoded(t).(map[string]any)
 	diff(t, "placed nowhere", parse(t, `[]`), report["clusters"])
 	if report["message"] == nil {
 		t.Error("the status has no message")
 	}
-	s.must(201, "POST", inboundPath+"/clients", `{"metadata":{"name":"lone"},"spec":{"app":"lone","appLabel":"a=b","namespaces":[],"cidrs":[]}}`)
-	report = s.must(200, "GET", inboundPath+"/clients/lone/status", "").decoded(t).(map[string]any)
+	s.must(201, "POST", servicePath+"/clients", `{"metadata":{"name":"lone"},"spec":{"app":"lone","appLabel":"a=b","namespaces":[],"cidrs":[]}}`)
+	report = s.must(200, "GET", servicePath+"/clients/lone/status", "").decoded(t).(map[string]any)
 	diff(t, "client placed nowhere", "its app lone runs on no registered cluster, so there is nothing to generate for its calls", report["message"])
-	s.must(404, "GET", inboundsPath+"/none/status", "")
+	s.must(404, "GET", servicesPath+"/none/status", "")
 }
 
 // TestInstallerReports checks that the status of clusters and intents shows an
@@ -169,14 +169,14 @@ func TestInstallerReports(t *testing.T) {
 	report("")
 	applied := installer().(map[string]any)
 	diff(t, "applied", []any{"InSync", 0.0, []any{}}, []any{applied["state"], applied["failed"], applied["objects"]})
-	diff(t, "intent", "InSync", s.states(inboundPath)["acme/edge-1"])
+	diff(t, "intent", "InSync", s.states(servicePath)["acme/edge-1"])
 	if metrics := s.must(200, "GET", "/metrics", "").body; !strings.Contains(metrics, `meshwright_fleet_installers{state="InSync"} 1`) {
 		t.Error("the installer is not in the metrics")
 	}
 
-	revision, index := s.store.Set().Revision(), s.store.Set()
+	revision, index := s.store.State().Revision(), s.store.State()
 	report("")
-	if s.store.Set() != index {
+	if s.store.State() != index {
 		t.Error("a report without news was stored")
 	}
 
@@ -187,16 +187,16 @@ func TestInstallerReports(t *testing.T) {
 	failed := `{"kind":"PeerAuthentication","namespace":"` + item["namespace"].(string) + `","name":"` + item["name"].(string) + `","state":"Failed","message":"is owned by kubectl"}`
 	report(failed + `,{"kind":"Service","namespace":"a","name":"b","state":"Deleted"}`)
 	diff(t, "failed", []any{"Rejected", 1.0}, []any{installer().(map[string]any)["state"], installer().(map[string]any)["failed"]})
-	diff(t, "intent with a failed object", "Rejected", s.states(inboundPath)["acme/edge-1"])
-	diff(t, "revision", revision, s.store.Set().Revision())
+	diff(t, "intent with a failed object", "Rejected", s.states(servicePath)["acme/edge-1"])
+	diff(t, "revision", revision, s.store.State().Revision())
 	diff(t, "lag", 1.0, s.must(200, "GET", edge1+"/status", "").member(t, "lag").(map[string]any)["types"])
 
 	report(strings.Repeat(failed+",", 100) + failed)
 	diff(t, "many failures", []any{101.0, intent.MaxFailures}, []any{installer().(map[string]any)["failed"], len(installer().(map[string]any)["objects"].([]any))})
 	report("")
-	s.must(200, "PUT", inboundPath, strings.Replace(inboundBody, "8080", "8081", 1))
+	s.must(200, "PUT", servicePath, strings.Replace(serviceBody, "8080", "8081", 1))
 	diff(t, "after a change", "Pending", installer().(map[string]any)["state"])
-	diff(t, "intent after a change", "Pending", s.states(inboundPath)["acme/edge-1"])
+	diff(t, "intent after a change", "Pending", s.states(servicePath)["acme/edge-1"])
 
 	s.must(400, "POST", edge1+"/reports", `{"revision":1,"hash":"x","objects":[{"kind":"Service","name":"b","state":"Lost"}]}`)
 	s.must(400, "POST", edge1+"/reports", `{"revision":1e99,"hash":"x"}`)
@@ -209,13 +209,13 @@ func TestAgentReports(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	path := intent.ClusterPath("acme", "edge-1")
-	snap := s.snapshots.Build(s.store.Set(), path)
+	snap := s.snapshots.Build(s.store.State(), path)
 	edge := s.tracker.Connect(path, response.Peer{Address: "192.0.2.50:1234", Protocol: "delta"})
 	for _, typ := range resource.XDSTypes {
 		edge.Sent(typ.GroupKind(), snap.Resources(typ.ID).Version(), snap.Revision)
 		edge.Acknowledged(typ.GroupKind(), snap.Resources(typ.ID).Version())
 	}
-	var first *resource.Resource // an object of the inbound
+	var first *resource.Resource // an object of the service
 	for o := range snap.Resources(resource.PeerAuthentication).All() {
 		first = o
 	}
@@ -238,7 +238,7 @@ func TestAgentReports(t *testing.T) {
 	report(snap.Revision, used)
 	diff(t, "all objects are used", parse(t, `{"version":"1.4.0","revision":`+strconv.Itoa(int(snap.Revision))+`,"at":"2026-01-02T03:04:06Z",
 		"istiods":[{"name":"10.0.0.7:15014","version":"1.29.6","proxies":9,"syncedProxies":8}],"objects":40,"used":40,"unused":[]}`), agent())
-	diff(t, "intent whose objects are used", "InSync", s.states(inboundPath)["acme/edge-1"])
+	diff(t, "intent whose objects are used", "InSync", s.states(servicePath)["acme/edge-1"])
 
 	unused := used
 	unused.Used, unused.HeldBack = 38, "the update deletes 30 of 40 objects"
@@ -252,7 +252,7 @@ func TestAgentReports(t *testing.T) {
 		{"kind":"Sidecar","namespace":"a","name":"b","message":"unknown field","state":"Dropped"}]`), got["unused"])
 	diff(t, "held back", "the update deletes 30 of 40 objects", got["heldBack"])
 	diff(t, "fleet", "Rejected the agent keeps an older configuration: the update deletes 30 of 40 objects", fleet())
-	status := s.must(200, "GET", inboundPath+"/status", "").member(t, "clusters").([]any)[0].(map[string]any)
+	status := s.must(200, "GET", servicePath+"/status", "").member(t, "clusters").([]any)[0].(map[string]any)
 	diff(t, "intent with an unused object", []any{"Rejected", "PeerAuthentication " + first.FullName() + ": istiod has another one"}, []any{status["state"], status["message"]})
 	metrics := s.must(200, "GET", "/metrics", "").body
 	for _, line := range []string{"meshwright_fleet_unused_objects 2", "meshwright_fleet_held_back_clusters 1"} {
@@ -262,13 +262,13 @@ func TestAgentReports(t *testing.T) {
 	}
 
 	// The intent changes. The report on its old objects does not count any more.
-	s.must(200, "PUT", inboundPath, strings.Replace(inboundBody, "8080", "8081", 1))
-	snap = s.snapshots.Build(s.store.Set(), path)
+	s.must(200, "PUT", servicePath, strings.Replace(serviceBody, "8080", "8081", 1))
+	snap = s.snapshots.Build(s.store.State(), path)
 	for _, typ := range resource.XDSTypes {
 		edge.Sent(typ.GroupKind(), snap.Resources(typ.ID).Version(), snap.Revision)
 		edge.Acknowledged(typ.GroupKind(), snap.Resources(typ.ID).Version())
 	}
-	diff(t, "intent after a change", "InSync", s.states(inboundPath)["acme/edge-1"])
+	diff(t, "intent after a change", "InSync", s.states(servicePath)["acme/edge-1"])
 }
 
 // TestUnusedObjectsOfOthers checks that only those who may read an intent hear that its objects
@@ -277,7 +277,7 @@ func TestUnusedObjectsOfOthers(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	path := intent.ClusterPath("acme", "edge-1")
 	unused := intent.UnusedObject{State: intent.Dropped}
-	for o := range s.snapshots.Build(s.store.Set(), path).Resources(resource.PeerAuthentication).All() {
+	for o := range s.snapshots.Build(s.store.State(), path).Resources(resource.PeerAuthentication).All() {
 		unused.FailedObject = intent.FailedObject{Kind: o.Type.Kind, Namespace: o.Namespace, Name: o.Name}
 	}
 	at := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
@@ -300,7 +300,7 @@ func TestWaitForDelivery(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	held := make(chan reply, 1)
-	go func() { held <- s.do("GET", inboundPath+"/status?wait=true", "") }()
+	go func() { held <- s.do("GET", servicePath+"/status?wait=true", "") }()
 	s.waitForHeldRequest()
 	for _, name := range []string{"edge-1", "edge-2"} {
 		if len(held) > 0 {
@@ -308,7 +308,7 @@ func TestWaitForDelivery(t *testing.T) {
 		}
 		path := intent.ClusterPath("acme", name)
 		edge := s.tracker.Connect(path, response.Peer{Address: "192.0.2.50:1234", Protocol: "sotw"})
-		snap := s.snapshots.Build(s.store.Set(), path)
+		snap := s.snapshots.Build(s.store.State(), path)
 		for _, typ := range resource.XDSTypes {
 			if all := snap.Resources(typ.ID); all.Len() > 0 {
 				edge.Sent(typ.Group+"/"+typ.Kind, all.Version(), snap.Revision)
@@ -326,7 +326,7 @@ func TestWaitForDelivery(t *testing.T) {
 func TestWaitForDeliveryTimeout(t *testing.T) {
 	s := start(t, func(c *intentapi.Config, _ *raftstore.Config) { c.HoldTimeout = time.Millisecond })
 	s.fleet()
-	for _, c := range s.must(200, "GET", inboundPath+"/status?wait=true", "").member(t, "clusters").([]any) {
+	for _, c := range s.must(200, "GET", servicePath+"/status?wait=true", "").member(t, "clusters").([]any) {
 		diff(t, "state", "Pending", c.(map[string]any)["state"])
 	}
 }
@@ -349,13 +349,13 @@ func TestAmbientStatus(t *testing.T) {
 	diff(t, "an undeclared ztunnel", true, warns("ztunnel runs there"))
 
 	s.must(200, "PUT", edge1, `{"metadata":{"name":"edge-1"},"spec":{"network":"n1","dataPlane":"mixed","gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.1"]}]}}`)
-	snap, edge := s.snapshots.Build(s.store.Set(), path), s.tracker.Connect(path, response.Peer{Protocol: "sotw"})
+	snap, edge := s.snapshots.Build(s.store.State(), path), s.tracker.Connect(path, response.Peer{Protocol: "sotw"})
 	for _, typ := range resource.XDSTypes {
 		edge.Sent(typ.GroupKind(), snap.Resources(typ.ID).Version(), snap.Revision)
 		edge.Acknowledged(typ.GroupKind(), snap.Resources(typ.ID).Version())
 	}
 	state := func() []any {
-		return []any{s.states(inboundPath)["acme/edge-1"], warns("no installer has reported"), warns("ztunnel runs there")}
+		return []any{s.states(servicePath)["acme/edge-1"], warns("no installer has reported"), warns("ztunnel runs there")}
 	}
 	diff(t, "after xDS alone", []any{"Pending", true, false}, state())
 
@@ -391,7 +391,7 @@ func (s *server) connect(cluster, protocol string) *clusters.Connection {
 
 // acknowledgeAll has a connection acknowledge the current configuration of its cluster.
 func (s *server) acknowledgeAll(c *clusters.Connection, cluster string) {
-	snap := s.snapshots.Build(s.store.Set(), intent.ClusterPath("acme", cluster))
+	snap := s.snapshots.Build(s.store.State(), intent.ClusterPath("acme", cluster))
 	for _, typ := range resource.XDSTypes {
 		c.Sent(typ.GroupKind(), snap.XDSResources(typ.ID).Version(), snap.Revision)
 		c.Acknowledged(typ.GroupKind(), snap.XDSResources(typ.ID).Version())
@@ -401,7 +401,7 @@ func (s *server) acknowledgeAll(c *clusters.Connection, cluster string) {
 // agentReports stores a report of the agent of edge-1 about the current configuration.
 func (s *server) agentReports(report intent.AgentReport) {
 	s.t.Helper()
-	snap := s.snapshots.Build(s.store.Set(), intent.ClusterPath("acme", "edge-1"))
+	snap := s.snapshots.Build(s.store.State(), intent.ClusterPath("acme", "edge-1"))
 	s.tracker.RecordReport(snap.Cluster, snap.Summary().XDSHash(), snap.Revision, &report)
 	if _, err := rules.Commit(s.t.Context(), s.store, rules.Command{Kind: rules.Acknowledge, At: time.Now(), Acknowledgments: s.tracker.TakeAcknowledgments()}); err != nil {
 		s.t.Fatal(err)
@@ -417,7 +417,7 @@ func TestClusterStateOnAllRoutes(t *testing.T) {
 	s.agentReports(intent.AgentReport{AckError: "no istiod"})
 	want := map[string]string{"acme/edge-1": "Unverified no istiod", "acme/edge-2": "NeverSeen "}
 	diff(t, "the cluster", want["acme/edge-1"], describeState(s.must(200, "GET", edge1+"/status", "").decoded(t).(map[string]any)))
-	diff(t, "the intent", "Unverified", s.states(inboundPath)["acme/edge-1"])
+	diff(t, "the intent", "Unverified", s.states(servicePath)["acme/edge-1"])
 	diff(t, "the fleet", want, s.attention())
 	(&fleetWatcher{t: t, events: s.stream(t.Context(), "/v2/status/watch")}).until(want)
 	diff(t, "the metric", true, strings.Contains(s.must(200, "GET", "/metrics", "").body, `meshwright_fleet_cluster_states{state="Unverified"} 1`))
@@ -447,7 +447,7 @@ func TestStatusWithoutMesh(t *testing.T) {
 		 "problems":[{"intent":"`+path+`","message":"without a mesh, the route into cluster acme/edge-1 is not generated: forward the traffic that arrives there at 192.0.2.11 on 123/UDP to service shop/clock"}],
 		 "objects":[{"kind":"Service","namespace":"shop","name":"clock"},{"kind":"EndpointSlice","namespace":"shop","name":"mw-shop-production-clock-ipv4-NAME"}]}]}`),
 		withoutHashes(report))
-	s.must(422, "POST", inboundsPath, `{"metadata":{"name":"clock2"},"spec":{"app":"basket","appLabel":"app=clock","serviceName":"clock2","port":123,"protocol":"UDP"}}`)
+	s.must(422, "POST", servicesPath, `{"metadata":{"name":"clock2"},"spec":{"app":"basket","appLabel":"app=clock","serviceName":"clock2","port":123,"protocol":"UDP"}}`)
 }
 
 // withoutHashes replaces the hash at the end of generated names.
@@ -463,16 +463,16 @@ func withoutHashes(report map[string]any) map[string]any {
 	return report
 }
 
-// TestOutboundWithoutBundles checks that the status names certificates that can't
+// TestExternalServiceWithoutBundles checks that the status names certificates that can't
 // reach a cluster, because it gets no bundles.
-func TestOutboundWithoutBundles(t *testing.T) {
+func TestExternalServiceWithoutBundles(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	certificate, _, _ := keyPair(t)
 	s.must(200, "PUT", edge1, `{"metadata":{"name":"edge-1"},"spec":{"delivery":"xds"}}`)
-	s.must(201, "POST", outboundsPath, `{"metadata":{"name":"pay"},"spec":{"app":"basket","appLabel":"app=basket","externalServiceName":"pay.example.com",
+	s.must(201, "POST", externalServicesPath, `{"metadata":{"name":"pay"},"spec":{"app":"basket","appLabel":"app=basket","externalServiceName":"pay.example.com",
 		"port":443,"protocol":"HTTP","tls":{"caCertificate":"`+certificate+`"}}}`)
-	_, on := s.kinds(outboundsPath + "/pay")
+	_, on := s.kinds(externalServicesPath + "/pay")
 	diff(t, "state", "Incomplete", on["state"])
 	if problems := on["problems"].([]any); len(problems) != 1 || !strings.Contains(problems[0].(map[string]any)["message"].(string), "takes no bundles") {
 		t.Errorf("problems: %v", problems)

@@ -26,7 +26,7 @@ type tableQuery struct {
 }
 
 func (r *request) tableQuery() (q tableQuery, err error) {
-	q.scope = document.Reference{Kind: intent.Kind(r.Gin.DefaultQuery("kind", string(intent.KindInbound))), Project: r.Gin.Query("project"), Group: r.Gin.Query("group")}
+	q.scope = document.Reference{Kind: intent.Kind(r.Gin.DefaultQuery("kind", string(intent.KindService))), Project: r.Gin.Query("project"), Group: r.Gin.Query("group")}
 	if !slices.Contains(intent.Kinds, q.scope.Kind) {
 		return q, rest.InvalidParameter("kind", "must be a kind that users write, such as InboundIntent or Cluster")
 	}
@@ -78,8 +78,8 @@ func getTable(r *request) (*rest.Response, error) {
 		if !q.omitCells {
 			table.Columns, row = builder.build(o)
 		}
-		if q.hasDocuments && r.Set.Get(o.Path) != nil {
-			text, err := document.Marshal(document.FromStored(documentObjects(r.Set, o)...))
+		if q.hasDocuments && r.State.Get(o.Path) != nil {
+			text, err := document.Marshal(document.FromStored(documentObjects(r.State, o)...))
 			if err != nil {
 				return nil, err
 			}
@@ -100,10 +100,10 @@ func getTable(r *request) (*rest.Response, error) {
 
 // tableObjects yields the objects that match a query and that the caller may read, in path order.
 func (r *request) tableObjects(q *tableQuery) iter.Seq[*intent.Object] {
-	candidates := r.Set.ListAfter(q.scope.Kind, q.top, q.after)
+	candidates := r.State.ListAfter(q.scope.Kind, q.top, q.after)
 	if q.scope.Kind == intent.KindProject {
-		candidates = slices.Values(listProjects(r.Set))
-	} else if o := r.Set.Get(q.top); o != nil && o.Kind() == q.scope.Kind {
+		candidates = slices.Values(listProjects(r.State))
+	} else if o := r.State.Get(q.top); o != nil && o.Kind() == q.scope.Kind {
 		candidates = slices.Values([]*intent.Object{o})
 	}
 	return func(yield func(*intent.Object) bool) {
@@ -124,26 +124,26 @@ func (r *request) tableObjects(q *tableQuery) iter.Seq[*intent.Object] {
 
 // listProjects returns all projects in path order. One that only has groups or logical clouds is not stored,
 // and its object has no spec.
-func listProjects(set *state.Set) []*intent.Object {
+func listProjects(st *state.State) []*intent.Object {
 	projects := map[intent.Path]*intent.Object{}
 	for _, kind := range []intent.Kind{intent.KindGroup, intent.KindLogicalCloud} {
-		for o := range set.List(kind, "") {
+		for o := range st.List(kind, "") {
 			if p := o.Path.Project(); projects[p] == nil {
 				projects[p] = &intent.Object{Path: p, Metadata: intent.Metadata{Name: p.Name()}}
 			}
 		}
 	}
-	for o := range set.List(intent.KindProject, "") {
+	for o := range st.List(intent.KindProject, "") {
 		projects[o.Path] = o
 	}
 	return slices.SortedFunc(maps.Values(projects), func(a, b *intent.Object) int { return strings.Compare(string(a.Path), string(b.Path)) })
 }
 
 // documentObjects returns the objects of one document, without their private keys.
-func documentObjects(set *state.Set, o *intent.Object) []*intent.Object {
+func documentObjects(st *state.State, o *intent.Object) []*intent.Object {
 	objects := []*intent.Object{codec.RedactKeys(o)}
-	if o.Path.Inbound() != "" {
-		objects = slices.AppendSeq(objects, set.Children(o.Path))
+	if o.Path.Service() != "" {
+		objects = slices.AppendSeq(objects, st.Children(o.Path))
 	}
 	return objects
 }

@@ -50,7 +50,7 @@ func TestTablePages(t *testing.T) {
 	diff(t, "in pages", all, s.column("kind=Client&limit=7", "Name"))
 	diff(t, "full pages", 2, len(s.tablePages("kind=Client&limit=30")))
 	diff(t, "by label", []string{"dc-0", "dc-1"}, s.column("kind=Cluster&labelSelector=tier%3Ddc&limit=1", "Name"))
-	service := string(fleettest.ChainInbound("local-1"))
+	service := string(fleettest.ChainService("local-1"))
 	diff(t, "one service", []string{"5 clusters with tier=shop"}, s.column("path="+service, "Clusters"))
 	diff(t, "below it", []string{"local-1/local-2", "local-1/local-3"}, s.column("kind=Client&path="+service, "Name"))
 	diff(t, "a project without an object", []string{"retail"}, s.column("kind=Project", "Name"))
@@ -84,7 +84,7 @@ func TestTableHidesOtherProjects(t *testing.T) {
 	diff(t, "the groups of a tenant", []string{"shop"}, shop.column("kind=DeploymentIntentGroup", "Project"))
 	diff(t, "its projects", []string{"bank"}, bank.column("kind=Project", "Name"))
 	diff(t, "a full page that only hidden objects follow", 1, len(bank.tablePages("kind=DeploymentIntentGroup&limit=1")))
-	for _, query := range []string{"", "kind=Client", "kind=AccessPoint", "kind=RoleBinding", "project=shop", "path=" + inboundPath, "kind=Project&path=/v2/projects/shop"} {
+	for _, query := range []string{"", "kind=Client", "kind=AccessPoint", "kind=RoleBinding", "project=shop", "path=" + servicePath, "kind=Project&path=/v2/projects/shop"} {
 		diff(t, query, parse(t, `{"columns":[],"rows":[]}`), bank.must(200, "GET", "/v2/table?documents=true&"+query, "").decoded(t))
 	}
 }
@@ -96,7 +96,7 @@ func TestTableStates(t *testing.T) {
 	check := func(when, wantService string) {
 		t.Helper()
 		diff(t, when, []string{wantService}, s.column("", "State"))
-		for _, kind := range []intent.Kind{intent.KindProject, intent.KindGroup, intent.KindTrafficGroup, intent.KindInbound, intent.KindClient, intent.KindAccessPoint} {
+		for _, kind := range []intent.Kind{intent.KindProject, intent.KindGroup, intent.KindTrafficGroup, intent.KindService, intent.KindClient, intent.KindAccessPoint} {
 			row := s.tablePages("kind=" + string(kind))[0].Rows[0]
 			deliveries, inState := s.intentStatus(string(row.Path)).Clusters, 0
 			for _, d := range deliveries {
@@ -139,9 +139,9 @@ func TestTableStates(t *testing.T) {
 func TestTableBuildsServiceOnce(t *testing.T) {
 	const clients = 100
 	s := start(t)
-	s.transact(200, "", chainClusters("dc", 9000, 1), chainClusters("shop", 0, 1), placeChainApps("dc", "shop"), chainInbound(chainService, ""), chainClients(chainService, clients, 0))
+	s.transact(200, "", chainClusters("dc", 9000, 1), chainClusters("shop", 0, 1), placeChainApps("dc", "shop"), putChainService(chainService, ""), chainClients(chainService, clients, 0))
 	table := testing.AllocsPerRun(1, func() { diff(t, "status", 200, s.raw("GET", "/v2/table?kind=Client", "").status) })
-	build := testing.AllocsPerRun(1, func() { s.snapshots.Build(s.store.Set(), clustersPath+"/dc-9000") })
+	build := testing.AllocsPerRun(1, func() { s.snapshots.Build(s.store.State(), clustersPath+"/dc-9000") })
 	if table/clients > build/4 {
 		t.Errorf("a row takes %.0f allocations, and the configuration takes %.0f", table/clients, build)
 	}

@@ -38,8 +38,8 @@ type faultyStore struct {
 	propose       func() error
 	beforePropose func()
 	set           func()
-	paused        atomic.Pointer[state.Set] // the result of Set until a barrier makes it catch up
-	cutOff        atomic.Bool               // barriers fail, and the store is not available
+	paused        atomic.Pointer[state.State] // the result of State until a barrier makes it catch up
+	cutOff        atomic.Bool                 // barriers fail, and the store is not available
 }
 
 func (f *faultyStore) Available() error {
@@ -68,14 +68,14 @@ func (f *faultyStore) Propose(ctx context.Context, o *state.Outcome) (state.Resu
 	return result, err
 }
 
-func (f *faultyStore) Set() *state.Set {
+func (f *faultyStore) State() *state.State {
 	if f.set != nil {
 		f.set()
 	}
-	if set := f.paused.Load(); set != nil {
-		return set
+	if st := f.paused.Load(); st != nil {
+		return st
 	}
-	return f.Store.Set()
+	return f.Store.State()
 }
 
 func (f *faultyStore) Barrier(ctx context.Context) error {
@@ -307,9 +307,9 @@ const (
 	groupsPath   = "/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups"
 	groupPath    = groupsPath + "/production"
 	tgPath       = groupPath + "/traffic-group-intents/traffic"
-	inboundsPath = tgPath + "/inbound-intents"
-	inboundPath  = inboundsPath + "/basket"
-	clientPath   = inboundPath + "/clients/web"
+	servicesPath = tgPath + "/inbound-intents"
+	servicePath  = servicesPath + "/basket"
+	clientPath   = servicePath + "/clients/web"
 	accessPath   = clientPath + "/access-points/read"
 )
 
@@ -324,12 +324,12 @@ func (s *server) fleet() {
 			{"app":"basket","clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]},
 			{"app":"web","clusters":[{"clusterProvider":"acme","cluster":"edge-2"}]}],"serviceAccounts":{"web":"web"}}}`},
 		{groupPath + "/traffic-group-intents", `{"metadata":{"name":"traffic"}}`},
-		{inboundsPath, inboundBody},
-		{inboundPath + "/clients", `{"metadata":{"name":"web"},"spec":{"app":"web","appLabel":"app=web","namespaces":[],"cidrs":[]}}`},
+		{servicesPath, serviceBody},
+		{servicePath + "/clients", `{"metadata":{"name":"web"},"spec":{"app":"web","appLabel":"app=web","namespaces":[],"cidrs":[]}}`},
 		{clientPath + "/access-points", `{"metadata":{"name":"read"},"spec":{"action":"ALLOW","url":["/basket/*"],"access":["GET"]}}`},
 	} {
 		s.must(201, "POST", w.path, w.body)
 	}
 }
 
-const inboundBody = `{"metadata":{"name":"basket"},"spec":{"app":"basket","appLabel":"app=basket","serviceName":"basket","port":8080,"protocol":"HTTP"}}`
+const serviceBody = `{"metadata":{"name":"basket"},"spec":{"app":"basket","appLabel":"app=basket","serviceName":"basket","port":8080,"protocol":"HTTP"}}`

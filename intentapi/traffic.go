@@ -25,32 +25,32 @@ func getTraffic(r *request) (*rest.Response, error) {
 		return nil, err
 	}
 	q := traffic.Query{Path: r.pathParameter(), Cluster: cluster, CanSee: r.CanSee}
-	set, note := r.trafficSource(cluster)
-	graph, err := traffic.NewGraph(r.Context, set, q)
+	st, note := r.trafficSource(cluster)
+	graph, err := traffic.NewGraph(r.Context, st, q)
 	if err == nil {
 		graph.Columns, graph.Note = diagram.Columns(graph), note
 	}
 	return trafficResponse(graph, err)
 }
 
-// trafficSource returns the Set for the call graph of a cluster, or for "" of the fleet. The note says
+// trafficSource returns the State for the call graph of a cluster, or for "" of the fleet. The note says
 // which one it is, unless the clusters have the current one.
-func (r *request) trafficSource(cluster intent.Path) (set *state.Set, note string) {
+func (r *request) trafficSource(cluster intent.Path) (st *state.State, note string) {
 	if cluster == "" {
-		if behind := r.Delivery.Behind(r.Context, r.Set); len(behind) > 0 {
+		if behind := r.Delivery.Behind(r.Context, r.State); len(behind) > 0 {
 			note = "these are the calls that the intents ask for, but they are not confirmed by " + nameSome(behind) + ": choose one cluster to see the calls that it has"
 		}
-		return r.Set, note
+		return r.State, note
 	}
-	name, confirmed := cluster.ClusterName(), r.Delivery.Confirmed(r.Context, r.Set, cluster)[cluster]
-	if confirmed == r.Set.Revision() {
-		return r.Set.ForCluster(cluster), ""
+	name, confirmed := cluster.ClusterName(), r.Delivery.Acknowledged(r.Context, r.State, cluster)[cluster]
+	if confirmed == r.State.Revision() {
+		return r.State.ForCluster(cluster), ""
 	}
-	if reason := delivery.ExplainUnknownRevision(r.Set, cluster, confirmed); reason != "" {
-		return r.Set.ForCluster(cluster), fmt.Sprintf("these are the calls that %s should have, because %s", name, reason)
+	if reason := delivery.ExplainUnknownRevision(r.State, cluster, confirmed); reason != "" {
+		return r.State.ForCluster(cluster), fmt.Sprintf("these are the calls that %s should have, because %s", name, reason)
 	}
-	set, _ = r.Set.AsOf(confirmed)
-	return set.ForCluster(cluster), fmt.Sprintf("these are the calls at revision %s, the last one that %s has confirmed: its status lists the pending changes", confirmed, name)
+	st, _ = r.State.AsOf(confirmed)
+	return st.ForCluster(cluster), fmt.Sprintf("these are the calls at revision %s, the last one that %s has confirmed: its status lists the pending changes", confirmed, name)
 }
 
 // nameSome names the first of some clusters, and counts the others.
@@ -71,7 +71,7 @@ func getOutage(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	return trafficResponse(traffic.NewOutage(r.Context, r.Set, cluster, r.CanSee))
+	return trafficResponse(traffic.NewOutage(r.Context, r.State, cluster, r.CanSee))
 }
 
 func trafficResponse(body any, err error) (*rest.Response, error) {

@@ -26,12 +26,12 @@ func TestTraffic(t *testing.T) {
 		"nodes": [
 			{"id":"`+basket+`","kind":"app","name":"basket","group":"`+groupPath+`","clusters":["acme/edge-1"]},
 			{"id":"`+web+`","kind":"app","name":"web","group":"`+groupPath+`","clusters":["acme/edge-2"]}],
-		"calls": [{"from":"`+web+`","identity":"shop/web","to":"`+basket+`","host":"basket.shop.mesh.internal","port":8080,"protocol":"HTTP","intent":"`+inboundPath+`","ways":[
+		"calls": [{"from":"`+web+`","identity":"shop/web","to":"`+basket+`","host":"basket.shop.mesh.internal","port":8080,"protocol":"HTTP","intent":"`+servicePath+`","ways":[
 			{"clusters":["acme/edge-2"],"possible":true,"gateways":["eastwest"],
 			 "summary":["GET /basket/* is allowed","goes to acme/edge-1","uses mutual TLS","passes an east-west gateway"],
 			 "access":[{"allow":[{"methods":["GET"],"paths":["/basket/*"]}]}],
 			 "routes":[{"shares":[{"weight":100,"clusters":[["acme/edge-1"]],"tls":"MUTUAL"}]}]}]}]}`)
-	for _, query := range []string{"", "?path=" + groupPath, "?path=/v2/projects/", "?path=" + inboundPath, "?cluster=acme/edge-1", "?cluster=acme/edge-2"} {
+	for _, query := range []string{"", "?path=" + groupPath, "?path=/v2/projects/", "?path=" + servicePath, "?cluster=acme/edge-1", "?cluster=acme/edge-2"} {
 		diff(t, "GET /v2/traffic"+query, want, s.must(200, "GET", "/v2/traffic"+query, "").decoded(t))
 	}
 	diff(t, "another project", parse(t, `{"nodes":[],"calls":[]}`), s.must(200, "GET", "/v2/traffic?path=/v2/projects/bank", "").decoded(t))

@@ -26,7 +26,7 @@ func postTransaction(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	t, err := newTransaction(r.decoder, body, r.Set, r.CanRead)
+	t, err := newTransaction(r.decoder, body, r.State, r.CanRead)
 	if err != nil {
 		return nil, err
 	}
@@ -68,7 +68,7 @@ type Transaction struct {
 }
 
 // ParseTransaction decodes a JSON body as a node with the given state would for an admin.
-func ParseTransaction(data []byte, set *state.Set) (*Transaction, error) {
+func ParseTransaction(data []byte, st *state.State) (*Transaction, error) {
 	doc, err := openapi.Load()
 	if err != nil {
 		return nil, err
@@ -77,17 +77,17 @@ func ParseTransaction(data []byte, set *state.Set) (*Transaction, error) {
 	if err != nil {
 		return nil, err
 	}
-	return newTransaction(codec.Decoder{Document: doc}, body, set, func(intent.Path) bool { return true })
+	return newTransaction(codec.Decoder{Document: doc}, body, st, func(intent.Path) bool { return true })
 }
 
-func newTransaction(decoder codec.Decoder, body any, set *state.Set, canRead func(intent.Path) bool) (*Transaction, error) {
-	codec.RestoreKeys(set, body, canRead)
+func newTransaction(decoder codec.Decoder, body any, st *state.State, canRead func(intent.Path) bool) (*Transaction, error) {
+	codec.RestoreKeys(st, body, canRead)
 	ops, updates, err := decodeTransaction(decoder, body)
 	if err != nil {
 		return nil, err
 	}
 	for i, op := range ops {
-		if set.Get(op.Path) != nil && op.Path.Kind() != intent.KindGeneratorResult {
+		if st.Get(op.Path) != nil && op.Path.Kind() != intent.KindGeneratorResult {
 			ops[i].State = nil // it counts only for a new object, and takes the role admin
 		}
 	}
@@ -96,12 +96,12 @@ func newTransaction(decoder codec.Decoder, body any, set *state.Set, canRead fun
 }
 
 // Operations implements [pipeline.Operations].
-func (t *Transaction) Operations(set *state.Set) (command rules.Command, err error) {
+func (t *Transaction) Operations(st *state.State) (command rules.Command, err error) {
 	command.Kind = rules.Transact
-	if command.Ops, t.Warnings, err = resolveUpdates(set, t.ops, t.updates); err != nil || len(t.updates) == 0 {
+	if command.Ops, t.Warnings, err = resolveUpdates(st, t.ops, t.updates); err != nil || len(t.updates) == 0 {
 		return command, err
 	}
-	preferRolloutContent(set, command.Ops, func(staged *state.Set) ([]intent.Op, error) {
+	preferRolloutContent(st, command.Ops, func(staged *state.State) ([]intent.Op, error) {
 		trial, _, err := resolveUpdates(staged, t.ops, t.updates)
 		return trial, err
 	})
@@ -193,7 +193,7 @@ func decodeOperation(decoder codec.Decoder, item map[string]any) (intent.Op, *up
 	}
 	state, hasState := item["state"]
 	isExported := hasState && kind == intent.KindGeneratorResult
-	if err == nil && kind != intent.KindAgentAuthority && !isExported && !slices.Contains(intent.Kinds, kind) {
+	if err == nil && kind != intent.KindAgentCA && !isExported && !slices.Contains(intent.Kinds, kind) {
 		err = intent.Errorf(intent.Malformed, "%s is written by the server only", path)
 	}
 	if err != nil {
@@ -246,9 +246,9 @@ func decodeState(p intent.Path, value any) (*intent.ObjectState, error) {
 	return state, nil
 }
 
-// transactionView is a Set with the earlier operations of a transaction applied, for the updates in it.
+// transactionView is a State with the earlier operations of a transaction applied, for the updates in it.
 type transactionView struct {
-	set     *state.Set
+	state   *state.State
 	written map[intent.Path]*intent.Object // nil for a deleted object
 }
 
@@ -256,12 +256,12 @@ func (v *transactionView) get(p intent.Path) *intent.Object {
 	if o, isWritten := v.written[p]; isWritten {
 		return o
 	}
-	return v.set.Get(p)
+	return v.state.Get(p)
 }
 
 // LabeledClusters implements [emco.Clusters].
 func (v *transactionView) LabeledClusters(provider, label string) []intent.Path {
-	out := slices.DeleteFunc(v.set.LabeledClusters(provider, label), func(p intent.Path) bool { _, isWritten := v.written[p]; return isWritten })
+	out := slices.DeleteFunc(v.state.LabeledClusters(provider, label), func(p intent.Path) bool { _, isWritten := v.written[p]; return isWritten })
 	for p, o := range v.written {
 		if o != nil && o.Kind() == intent.KindCluster && p.Segment(2) == provider && slices.Contains(emco.LabelsOf(o), emco.ClusterLabel{ClusterLabel: label}) {
 			out = append(out, p)
@@ -273,9 +273,9 @@ func (v *transactionView) LabeledClusters(provider, label string) []intent.Path 
 
 // resolveUpdates returns the operations of a transaction with whole objects in the place of
 // its updates. Each update sees the writes of the operations before it.
-func resolveUpdates(set *state.Set, ops []intent.Op, updates map[int]*update) (resolved []intent.Op, warnings []string, err error) {
+func resolveUpdates(st *state.State, ops []intent.Op, updates map[int]*update) (resolved []intent.Op, warnings []string, err error) {
 	resolved = slices.Clone(ops)
-	view := &transactionView{set: set, written: map[intent.Path]*intent.Object{}}
+	view := &transactionView{state: st, written: map[intent.Path]*intent.Object{}}
 	for i := range resolved {
 		op := &resolved[i]
 		if u := updates[i]; u != nil {

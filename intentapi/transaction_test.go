@@ -39,7 +39,7 @@ func TestInvalidTransactions(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	good := op("POST", clustersPath, `,"body":{"metadata":{"name":"edge-9"}}`)
-	port := func(p string) string { return `,"body":` + strings.Replace(inboundBody, "8080", p, 1) }
+	port := func(p string) string { return `,"body":` + strings.Replace(serviceBody, "8080", p, 1) }
 	many := make([]string, intent.MaxOps+1)
 	for i := range many {
 		many[i] = good
@@ -52,18 +52,18 @@ func TestInvalidTransactions(t *testing.T) {
 			"/operations/0/color", "is not a known field", "/operations/0/method", "is missing", "/operations/0/path", "must be a string, is a number")},
 		"no operation":     {tx(), problemJSON(400, shapeDetail, "/operations", "must hold 1 to 1000 operations, has 0")},
 		"too many":         {tx(many...), problemJSON(400, shapeDetail, "/operations", "must hold 1 to 1000 operations, has 1001")},
-		"wrong method":     {tx(good, op("PATCH", inboundPath)), problemJSON(400, shapeDetail, "/operations/1/method", "is not one of POST, PUT, DELETE")},
-		"missing body":     {tx(good, op("PUT", inboundPath)), problemJSON(400, shapeDetail, "/operations/1/body", "is missing")},
-		"superfluous body": {tx(good, op("DELETE", inboundPath, `,"body":{}`)), problemJSON(400, shapeDetail, "/operations/1/body", "must be absent for a DELETE")},
-		"condition":        {tx(good, op("DELETE", inboundPath, `,"ifNoneMatch":"3"`)), problemJSON(400, shapeDetail, "/operations/1/ifNoneMatch", "must be * for a write")},
+		"wrong method":     {tx(good, op("PATCH", servicePath)), problemJSON(400, shapeDetail, "/operations/1/method", "is not one of POST, PUT, DELETE")},
+		"missing body":     {tx(good, op("PUT", servicePath)), problemJSON(400, shapeDetail, "/operations/1/body", "is missing")},
+		"superfluous body": {tx(good, op("DELETE", servicePath, `,"body":{}`)), problemJSON(400, shapeDetail, "/operations/1/body", "must be absent for a DELETE")},
+		"condition":        {tx(good, op("DELETE", servicePath, `,"ifNoneMatch":"3"`)), problemJSON(400, shapeDetail, "/operations/1/ifNoneMatch", "must be * for a write")},
 		"empty If-Match": {tx(good, op("PUT", clustersPath+"/edge-1", `,"body":{"metadata":{"name":"edge-1"}},"ifMatch":""`)), problemJSON(400, shapeDetail,
 			"/operations/1/ifMatch", "is empty: send the ETag of the object as you read it")},
 		"no path": {tx(good, op("DELETE", "/v2/x")), problemJSON(400, shapeDetail, "/operations/1/path", `"/v2/x" is not the path of an object: see the OpenAPI document for the resource tree`)},
-		"form of all bodies": {tx(op("PUT", inboundPath, port(`true`)), good, op("PUT", inboundPath, port(`[]`)), op("PUT", inboundPath, port(`0`))), problemJSON(400, shapeDetail,
+		"form of all bodies": {tx(op("PUT", servicePath, port(`true`)), good, op("PUT", servicePath, port(`[]`)), op("PUT", servicePath, port(`0`))), problemJSON(400, shapeDetail,
 			"/operations/0/body/spec/port", "must be a whole number, is a boolean", "/operations/2/body/spec/port", "must be a whole number, is an array")},
-		"values of all bodies": {tx(op("PUT", inboundPath, port(`0`)), good, op("PUT", inboundPath, port(`"70000"`))), problemJSON(422, "the transaction has invalid objects",
+		"values of all bodies": {tx(op("PUT", servicePath, port(`0`)), good, op("PUT", servicePath, port(`"70000"`))), problemJSON(422, "the transaction has invalid objects",
 			"/operations/0/body/spec/port", "must be from 1 to 65535, is 0", "/operations/2/body/spec/port", "must be from 1 to 65535, is 70000")},
-		"absent": {tx(good, op("DELETE", inboundsPath+"/x")), problemJSON(404, "operation 1, DELETE "+inboundsPath+"/x: the inbound intent does not exist",
+		"absent": {tx(good, op("DELETE", servicesPath+"/x")), problemJSON(404, "operation 1, DELETE "+servicesPath+"/x: the inbound intent does not exist",
 			"/operations/1/path", "the inbound intent does not exist")},
 		"If-Match": {tx(good, op("DELETE", accessPath, `,"ifMatch":"1"`)), problemJSON(412, "operation 1, DELETE "+accessPath+": If-Match: the object is at resourceVersion 7: read it again and repeat the change",
 			"/operations/1/ifMatch", "If-Match: the object is at resourceVersion 7: read it again and repeat the change")},
@@ -74,9 +74,9 @@ func TestInvalidTransactions(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			before := s.store.Set()
+			before := s.store.State()
 			diff(t, "problem", c.want, s.do("POST", "/v2/transactions", c.body).problem(t))
-			if s.store.Set() != before {
+			if s.store.State() != before {
 				t.Error("the store changed")
 			}
 		})
@@ -92,7 +92,7 @@ func TestTransactionSize(t *testing.T) {
 	}
 	r := s.must(200, "POST", "/v2/transactions", tx(ops...))
 	var got struct{ Results []json.RawMessage }
-	if err := json.Unmarshal([]byte(r.body), &got); err != nil || len(got.Results) != intent.MaxOps || s.store.Set().Revision() != 1 {
-		t.Errorf("%d results at revision %s: %v", len(got.Results), s.store.Set().Revision(), err)
+	if err := json.Unmarshal([]byte(r.body), &got); err != nil || len(got.Results) != intent.MaxOps || s.store.State().Revision() != 1 {
+		t.Errorf("%d results at revision %s: %v", len(got.Results), s.store.State().Revision(), err)
 	}
 }

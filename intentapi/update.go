@@ -14,7 +14,7 @@ import (
 // updateObject replaces an object with the result of update for the current one, which is
 // nil if there is none. If somebody else changes the object meanwhile, it calls update
 // again. content is as for [request.updateOptions].
-func (r *request) updateObject(p intent.Path, content []any, consent pipeline.Consent, update func(set *state.Set, old *intent.Object) (*intent.Object, error)) (commitResult, error) {
+func (r *request) updateObject(p intent.Path, content []any, consent pipeline.Consent, update func(st *state.State, old *intent.Object) (*intent.Object, error)) (commitResult, error) {
 	ifMatch, ifNoneMatch, err := r.readConditions()
 	if err != nil {
 		return commitResult{}, err
@@ -25,14 +25,14 @@ func (r *request) updateObject(p intent.Path, content []any, consent pipeline.Co
 	}
 	options.Consent = consent
 
-	done, err := r.commit(func(set *state.Set) (_ rules.Command, err error) {
+	done, err := r.commit(func(st *state.State) (_ rules.Command, err error) {
 		ops := []intent.Op{{Method: intent.Put, Path: p, IfMatch: ifMatch, IfNoneMatch: ifNoneMatch}}
-		preferRolloutContent(set, ops, func(staged *state.Set) ([]intent.Op, error) {
-			o, err := update(set, staged.Get(p))
+		preferRolloutContent(st, ops, func(staged *state.State) ([]intent.Op, error) {
+			o, err := update(st, staged.Get(p))
 			return []intent.Op{{Method: intent.Put, Path: p, Object: o}}, err
 		})
 		if ops[0].Object == nil {
-			ops[0].Object, err = update(set, set.Get(p))
+			ops[0].Object, err = update(st, st.Get(p))
 		}
 		return pipeline.Transaction(ops...), err
 	}, options)

@@ -11,69 +11,69 @@ import (
 	"github.com/meshwright/meshwright/api/problem"
 )
 
-// locateViolations makes the fields of a refusal point into the request's body. A
+// locateViolations makes the fields of a rejection point into the request's body. A
 // violation in another object than p names that object in its message.
 func locateViolations(err error, p intent.Path) error {
-	var refusal *intent.Error
-	if !errors.As(err, &refusal) || refusal.Path == "" || refusal.Path == p {
+	var rejection *intent.Error
+	if !errors.As(err, &rejection) || rejection.Path == "" || rejection.Path == p {
 		return err
 	}
-	located := *refusal
-	located.Violations = describeViolations(refusal, "")
+	located := *rejection
+	located.Violations = describeViolations(rejection, "")
 	return &located
 }
 
 // describeViolations moves violations in an object that the request did not write to a
 // field of the request. Their messages name the object.
-func describeViolations(refusal *intent.Error, place string) []field.Violation {
+func describeViolations(rejection *intent.Error, place string) []field.Violation {
 	var out []field.Violation
-	for _, v := range refusal.Violations {
-		out = append(out, field.Violation{Field: place, Message: string(refusal.Path) + "#" + v.Field + ": " + v.Message})
+	for _, v := range rejection.Violations {
+		out = append(out, field.Violation{Field: place, Message: string(rejection.Path) + "#" + v.Field + ": " + v.Message})
 	}
 	return out
 }
 
-// locateOperation makes the refusal of a transaction name the operation that is refused.
+// locateOperation makes the rejection of a transaction name the operation that is refused.
 func locateOperation(err error, ops []intent.Op) error {
-	var refusal *intent.Error
-	if !errors.As(err, &refusal) || refusal.Path == "" || refusal.Op >= len(ops) { // without a path, the whole transaction is refused
+	var rejection *intent.Error
+	if !errors.As(err, &rejection) || rejection.Path == "" || rejection.Op >= len(ops) { // without a path, the whole transaction is refused
 		return err
 	}
-	op := ops[refusal.Op]
-	for i := range ops { // a refusal of Istio's validation has only the path
-		if ops[i].Path == refusal.Path {
-			if op.Path != refusal.Path {
-				op, refusal.Op = ops[i], i
+	op := ops[rejection.Op]
+	for i := range ops { // a rejection of Istio's validation has only the path
+		if ops[i].Path == rejection.Path {
+			if op.Path != rejection.Path {
+				op, rejection.Op = ops[i], i
 			}
 			break
 		}
 	}
-	at := "/operations/" + strconv.Itoa(refusal.Op)
-	located := *refusal
-	located.Detail = "operation " + strconv.Itoa(refusal.Op) + ", " + string(op.Method) + " " + string(op.Path) + ": " + refusal.Detail
+	at := "/operations/" + strconv.Itoa(rejection.Op)
+	located := *rejection
+	located.Detail = "operation " + strconv.Itoa(rejection.Op) + ", " + string(op.Method) + " " + string(op.Path) + ": " + rejection.Detail
 	located.Violations = nil
 	switch {
-	case refusal.Path != "" && refusal.Path != op.Path:
-		located.Violations = describeViolations(refusal, at)
+	case rejection.Path != "" && rejection.Path != op.Path:
+		located.Violations = describeViolations(rejection, at)
 	default:
-		for _, v := range refusal.Violations {
+		for _, v := range rejection.Violations {
 			located.Violations = append(located.Violations, field.Violation{Field: at + "/body" + v.Field, Message: v.Message})
 		}
 	}
 	if len(located.Violations) == 0 {
 		place := at + "/path"
-		if refusal.Kind == intent.Precondition {
+		if rejection.Kind == intent.Precondition {
 			place = at + "/ifMatch"
 			if op.IfNoneMatch {
 				place = at + "/ifNoneMatch"
 			}
 		}
-		located.Violations = []field.Violation{{Field: place, Message: refusal.Detail}}
+		located.Violations = []field.Violation{{Field: place, Message: rejection.Detail}}
 	}
 	return &located
 }
 
-// locateUpdate makes the fields of an update's refusal point into the transaction.
+// locateUpdate makes the fields of an update's rejection point into the transaction.
 func locateUpdate(err error, i int, op intent.Op) error {
 	p := *problem.From(err)
 	at := "/operations/" + strconv.Itoa(i)
@@ -100,14 +100,14 @@ func inMember(name string, err error) error {
 // describeVersion moves the violations of old content to the only field that the body of
 // a rollback has. Their messages name the fields of the content.
 func describeVersion(err error, version string) error {
-	var refusal *intent.Error
-	if !errors.As(err, &refusal) || len(refusal.Violations) == 0 {
+	var rejection *intent.Error
+	if !errors.As(err, &rejection) || len(rejection.Violations) == 0 {
 		return err
 	}
-	located := *refusal
-	located.Detail = "version " + version + " can't be written again: " + refusal.Detail
+	located := *rejection
+	located.Detail = "version " + version + " can't be written again: " + rejection.Detail
 	located.Violations = nil
-	for _, v := range refusal.Violations {
+	for _, v := range rejection.Violations {
 		located.Violations = append(located.Violations, field.Violation{Field: "/resourceVersion", Message: strings.TrimPrefix(v.Field+": ", ": ") + v.Message})
 	}
 	return &located

@@ -46,31 +46,31 @@ func TestInvalidInput(t *testing.T) {
 		headers                  []string
 		want                     any
 	}{
-		{"empty", "POST", inboundsPath, " ", nil, problemJSON(400, "the body is empty")},
-		{"not JSON", "POST", inboundsPath, "{", nil, problemJSON(400, "the body is not JSON: it ends too early")},
-		{"more after it", "POST", inboundsPath, "{} {}", nil, problemJSON(400, "the body is not JSON: there is more after the value")},
-		{"not UTF-8", "POST", inboundsPath, "\"\xff\"", nil, problemJSON(400, "the body is not UTF-8")},
-		{"deep", "POST", inboundsPath, strings.Repeat("[", 100), nil, problemJSON(400, "the body is not JSON: it nests more than 64 levels")},
-		{"no object", "POST", inboundsPath, "[]", nil, problemJSON(400, shapeDetail, "", "must be an object, is an array")},
-		{"null", "POST", inboundsPath, "null", nil, problemJSON(400, shapeDetail, "", "must be an object, is null")},
+		{"empty", "POST", servicesPath, " ", nil, problemJSON(400, "the body is empty")},
+		{"not JSON", "POST", servicesPath, "{", nil, problemJSON(400, "the body is not JSON: it ends too early")},
+		{"more after it", "POST", servicesPath, "{} {}", nil, problemJSON(400, "the body is not JSON: there is more after the value")},
+		{"not UTF-8", "POST", servicesPath, "\"\xff\"", nil, problemJSON(400, "the body is not UTF-8")},
+		{"deep", "POST", servicesPath, strings.Repeat("[", 100), nil, problemJSON(400, "the body is not JSON: it nests more than 64 levels")},
+		{"no object", "POST", servicesPath, "[]", nil, problemJSON(400, shapeDetail, "", "must be an object, is an array")},
+		{"null", "POST", servicesPath, "null", nil, problemJSON(400, shapeDetail, "", "must be an object, is null")},
 		{
-			"wrong content type", "POST", inboundsPath, inboundBody,
+			"wrong content type", "POST", servicesPath, serviceBody,
 			[]string{"Content-Type: application/x-www-form-urlencoded"},
 			problemJSON(415, "the body must be application/json or application/yaml, in UTF-8"),
 		},
 		{
-			"wrong charset", "POST", inboundsPath, inboundBody,
+			"wrong charset", "POST", servicesPath, serviceBody,
 			[]string{"Content-Type: application/json; charset=latin1"},
 			problemJSON(415, "the body must be application/json or application/yaml, in UTF-8"),
 		},
-		{"too large", "POST", inboundsPath, `{"metadata":{"name":"` + strings.Repeat("x", 1<<20) + `"}}`, nil, problemJSON(413, "the body has more than 1048576 bytes: split the request")},
+		{"too large", "POST", servicesPath, `{"metadata":{"name":"` + strings.Repeat("x", 1<<20) + `"}}`, nil, problemJSON(413, "the body has more than 1048576 bytes: split the request")},
 		{"too large transaction", "POST", "/v2/transactions", strings.Repeat(" ", 1<<20+1), nil, problemJSON(413, "the body has more than 1048576 bytes: split the request")},
 		{
-			"repeated members", "POST", inboundsPath, `{"metadata":{"name":"a","name":"b"},"spec":{"a/b":1,"a/b":2}}`, nil,
+			"repeated members", "POST", servicesPath, `{"metadata":{"name":"a","name":"b"},"spec":{"a/b":1,"a/b":2}}`, nil,
 			problemJSON(400, shapeDetail, "/metadata/name", "is given more than once", "/spec/a~1b", "is given more than once"),
 		},
 		{
-			"every violation of shape", "POST", inboundsPath, `{"metadata":{"labels":{"a":1},"color":"red"},"spec":{"app":7,"port":"http","ports":[{"port":1.5}],"Protocol":"HTTP","headless":"no"},"state":{}}`, nil,
+			"every violation of shape", "POST", servicesPath, `{"metadata":{"labels":{"a":1},"color":"red"},"spec":{"app":7,"port":"http","ports":[{"port":1.5}],"Protocol":"HTTP","headless":"no"},"state":{}}`, nil,
 			problemJSON(400, shapeDetail,
 				"/metadata/color", "is not a known field",
 				"/metadata/labels/a", "must be a string, is a number",
@@ -87,19 +87,19 @@ func TestInvalidInput(t *testing.T) {
 				"/state", "is not a known field"),
 		},
 		{
-			"a number too large", "POST", inboundsPath, spec(`{"app":"a","appLabel":"a=b","serviceName":"s","port":1e30,"protocol":"TCP"}`), nil,
+			"a number too large", "POST", servicesPath, spec(`{"app":"a","appLabel":"a=b","serviceName":"s","port":1e30,"protocol":"TCP"}`), nil,
 			problemJSON(400, shapeDetail, "/spec/port", "must be a whole number, and not so large"),
 		},
 		{
-			"null field", "PUT", inboundPath, strings.Replace(inboundBody, "8080", "null", 1), nil,
+			"null field", "PUT", servicePath, strings.Replace(serviceBody, "8080", "null", 1), nil,
 			problemJSON(400, shapeDetail, "/spec/port", "must be a whole number, is null"),
 		},
 		{
-			"no name in a PUT", "PUT", inboundPath, strings.Replace(inboundBody, `"name":"basket"`, "", 1), nil,
+			"no name in a PUT", "PUT", servicePath, strings.Replace(serviceBody, `"name":"basket"`, "", 1), nil,
 			problemJSON(400, shapeDetail, "/metadata/name", "is missing"),
 		},
 		{
-			"every violation of value", "POST", inboundsPath, `{"metadata":{"name":"-x","labels":{"a b":"c"}},"spec":{"app":"","appLabel":"x","serviceName":"A","port":70000,"protocol":"SMTP"}}`, nil,
+			"every violation of value", "POST", servicesPath, `{"metadata":{"name":"-x","labels":{"a b":"c"}},"spec":{"app":"","appLabel":"x","serviceName":"A","port":70000,"protocol":"SMTP"}}`, nil,
 			problemJSON(422, "the inbound intent is invalid",
 				"/metadata/name", `"-x" must start and end with a letter or digit and hold only letters, digits, '-', '_' and '.'`,
 				"/metadata/labels/a b", `label key "a b": must be 1 to 63 letters, digits, '-', '_' and '.', starting and ending with a letter or digit`,
@@ -110,11 +110,11 @@ func TestInvalidInput(t *testing.T) {
 				"/spec/protocol", `"SMTP" is not one of GRPC, GRPC-WEB, HTTP, HTTP2, HTTPS, MONGO, MYSQL, REDIS, TCP, TLS, UDP`),
 		},
 		{
-			"another name than in the path", "PUT", inboundPath, strings.Replace(inboundBody, `"name":"basket"`, `"name":"x"`, 1), nil,
+			"another name than in the path", "PUT", servicePath, strings.Replace(serviceBody, `"name":"basket"`, `"name":"x"`, 1), nil,
 			problemJSON(422, "the inbound intent is invalid", "/metadata/name", `"x" is not the name in the path, "basket"`),
 		},
 		{
-			"a name in the path that is none", "PUT", inboundsPath + "/a%2Fb", inboundBody, nil,
+			"a name in the path that is none", "PUT", servicesPath + "/a%2Fb", serviceBody, nil,
 			problemJSON(400, `path segment {inbound}: "a/b" must start and end with a letter or digit and hold only letters, digits, '-', '_' and '.'`),
 		},
 		{
@@ -122,12 +122,12 @@ func TestInvalidInput(t *testing.T) {
 			problemJSON(409, "a placement names a cluster that does not exist: register it first", "/spec/placements/0/clusters/1", "cluster acme/nowhere does not exist"),
 		},
 		{
-			"host conflict", "POST", inboundsPath, `{"metadata":{"name":"x"},"spec":{"app":"web","appLabel":"a=b","serviceName":"other","port":1,"protocol":"TCP","globalName":"basket.shop.mesh.internal"}}`, nil,
-			problemJSON(409, "it conflicts with another intent", "/spec/globalName", `host "basket.shop.mesh.internal" is claimed by `+inboundPath+`: choose another globalName, or add the port to that intent's ports`),
+			"host conflict", "POST", servicesPath, `{"metadata":{"name":"x"},"spec":{"app":"web","appLabel":"a=b","serviceName":"other","port":1,"protocol":"TCP","globalName":"basket.shop.mesh.internal"}}`, nil,
+			problemJSON(409, "it conflicts with another intent", "/spec/globalName", `host "basket.shop.mesh.internal" is claimed by `+servicePath+`: choose another globalName, or add the port to that intent's ports`),
 		},
-		{"no If-None-Match of a write", "PUT", inboundPath, inboundBody, []string{`If-None-Match: "3"`}, problemJSON(400, "If-None-Match: must be * for a write")},
+		{"no If-None-Match of a write", "PUT", servicePath, serviceBody, []string{`If-None-Match: "3"`}, problemJSON(400, "If-None-Match: must be * for a write")},
 		{
-			"deletion with children", "DELETE", inboundPath, "", nil,
+			"deletion with children", "DELETE", servicePath, "", nil,
 			problemJSON(409, "it still has children, "+clientPath+" for one: delete them first, or all at once with --cascade or ?cascade=true"),
 		},
 		{
@@ -148,11 +148,11 @@ func TestInvalidInput(t *testing.T) {
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			before := s.store.Set()
+			before := s.store.State()
 			r := s.do(c.method, c.path, c.body, c.headers...)
 			diff(t, "problem", c.want, r.problem(t))
-			if s.store.Set() != before {
-				t.Errorf("the store went from revision %s to %s", before.Revision(), s.store.Set().Revision())
+			if s.store.State() != before {
+				t.Errorf("the store went from revision %s to %s", before.Revision(), s.store.State().Revision())
 			}
 		})
 	}
@@ -163,7 +163,7 @@ func TestInvalidInput(t *testing.T) {
 func TestIstioValidation(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	before := s.store.Set()
+	before := s.store.State()
 	for i, resource := range []string{
 		`{"apiVersion":"networking.istio.io/v1","kind":"VirtualService","metadata":{"name":"a"},"spec":{"hosts":[]}}`,
 		`{"apiVersion":"networking.istio.io/v1","kind":"VirtualService","metadata":{"name":"a"},"spec":{"hosts":["a"],"color":"red"}}`,
@@ -182,7 +182,7 @@ func TestIstioValidation(t *testing.T) {
 			}
 		}
 	}
-	if s.store.Set() != before {
+	if s.store.State() != before {
 		t.Error("something was stored")
 	}
 }

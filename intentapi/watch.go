@@ -28,8 +28,8 @@ func watchChanges(r *request) (*rest.Response, error) {
 		return nil, err
 	}
 	err = r.WaitUntil(r.Store.Changed, func() bool {
-		r.Set = r.Store.Set()
-		return r.Set.Revision() >= from
+		r.State = r.Store.State()
+		return r.State.Revision() >= from
 	})
 	if err != nil {
 		release()
@@ -72,7 +72,7 @@ func (r *request) watchStart() (intent.Revision, error) {
 	}
 	from, ok, err := r.RevisionParameter("sinceRevision")
 	if !ok {
-		from = r.Set.Revision()
+		from = r.State.Revision()
 	}
 	return from, err
 }
@@ -92,7 +92,7 @@ func (r *request) streamEvents(send sendFunc, from intent.Revision) error {
 		if !ok {
 			return nil
 		}
-		r.Set = r.Store.Set() // the caller's roles may have changed
+		r.State = r.Store.State() // the caller's roles may have changed
 		for _, t := range transactions {
 			for text, err := range r.encodeEvents(t) {
 				if err != nil {

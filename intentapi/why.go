@@ -35,8 +35,8 @@ func getExplanation(r *request) (*rest.Response, error) {
 	case !strings.HasPrefix(q.Path, "/") || len(q.Path) > maxCallPathBytes || strings.ContainsAny(q.Path, " #") || field.CheckText(q.Path) != "":
 		return nil, rest.InvalidParameter("path", "must be the path of a request, such as /items/7, of at most "+strconv.Itoa(maxCallPathBytes)+" bytes")
 	}
-	return r.inquire(func(in traffic.Inquiry) (any, error) {
-		in.Examine = r.Delivery.NewCallExaminer(r.Context, r.Set, r.CanSee).Examine
+	return r.inquire(func(in traffic.QueryContext) (any, error) {
+		in.Examine = r.Delivery.NewCallExaminer(r.Context, r.State, r.CanSee).Examine
 		return traffic.Explain(r.Context, in, q)
 	})
 }
@@ -47,13 +47,13 @@ func getCallers(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	return r.inquire(func(in traffic.Inquiry) (any, error) { return traffic.ListCallers(r.Context, in, q) })
+	return r.inquire(func(in traffic.QueryContext) (any, error) { return traffic.ListCallers(r.Context, in, q) })
 }
 
 // serviceQuestion reads the service, the port and the callers' cluster from the query.
 func (r *request) serviceQuestion() (q traffic.Question, err error) {
 	service := r.Gin.Query("service")
-	if p, kind, err := intent.ParsePath(service); err == nil && (kind == intent.KindInbound || kind == intent.KindOutbound) {
+	if p, kind, err := intent.ParsePath(service); err == nil && (kind == intent.KindService || kind == intent.KindExternalService) {
 		q.Service = p
 	} else if q.Host = strings.ToLower(service); field.CheckFullHost(q.Host) != "" {
 		return q, rest.InvalidParameter("service", "must be the path of an inbound or outbound intent, or a host name such as api.example.com")
@@ -68,14 +68,14 @@ func (r *request) serviceQuestion() (q traffic.Question, err error) {
 }
 
 // inquire answers a question about calls.
-func (r *request) inquire(ask func(traffic.Inquiry) (any, error)) (*rest.Response, error) {
-	body, err := ask(traffic.Inquiry{
-		Set: r.Set, CanSee: r.CanSee,
+func (r *request) inquire(ask func(traffic.QueryContext) (any, error)) (*rest.Response, error) {
+	body, err := ask(traffic.QueryContext{
+		State: r.State, CanSee: r.CanSee,
 		Confirmed: func(clusters ...intent.Path) map[intent.Path]intent.Revision {
-			return r.Delivery.Confirmed(r.Context, r.Set, clusters...)
+			return r.Delivery.Acknowledged(r.Context, r.State, clusters...)
 		},
 		ExplainUnknown: func(cluster intent.Path, confirmed intent.Revision) string {
-			return delivery.ExplainUnknownRevision(r.Set, cluster, confirmed)
+			return delivery.ExplainUnknownRevision(r.State, cluster, confirmed)
 		},
 	})
 	if errors.Is(err, traffic.ErrTooLarge) {

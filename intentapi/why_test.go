@@ -9,7 +9,7 @@ import (
 )
 
 const (
-	whyBasket = "/v2/why?service=" + inboundPath + "&client=web"
+	whyBasket = "/v2/why?service=" + servicePath + "&client=web"
 	whyWrite  = whyBasket + "&cluster=acme/edge-2&method=PUT&path=/basket/1"
 	writePath = clientPath + "/access-points/write"
 	writeBody = `{"metadata":{"name":"write"},"spec":{"action":"ALLOW","url":["/basket/*"],"access":["PUT"]}}`
@@ -35,7 +35,7 @@ func TestWhy(t *testing.T) {
 	const message = "accesspoint shop/store/v1/production/traffic/basket/web/read allows GET /basket/1"
 	revision := s.currentRevision()
 	diff(t, "an allowed call", parse(t, `{
-		"client":"shop/store/v1/production/web","identity":"shop/web","cluster":"acme/edge-2","service":"`+inboundPath+`",
+		"client":"shop/store/v1/production/web","identity":"shop/web","cluster":"acme/edge-2","service":"`+servicePath+`",
 		"host":"basket.shop.mesh.internal","port":8080,"protocol":"HTTP","method":"GET","path":"/basket/1",
 		"verdict":"allowed","cause":"Client","message":"`+message+`","decidedBy":"`+accessPath+`",
 		"destinations":[{"cluster":"acme/edge-1","hops":[
@@ -47,15 +47,15 @@ func TestWhy(t *testing.T) {
 		"notes":["No agent reports the facts of acme/edge-2 and acme/edge-1, so pods and certificates there were not checked."],
 		"clusters":[{"cluster":"acme/edge-2","revision":`+revision+`,"current":true},{"cluster":"acme/edge-1","revision":`+revision+`,"current":true}]}`),
 		s.must(200, "GET", whyBasket+"&method=GET&path=/basket/1", "").decoded(t))
-	diff(t, "the callers", parse(t, `{"service":"`+inboundPath+`","host":"basket.shop.mesh.internal","callers":[
+	diff(t, "the callers", parse(t, `{"service":"`+servicePath+`","host":"basket.shop.mesh.internal","callers":[
 		{"client":"shop/store/v1/production/web","identity":"shop/web","clusters":["acme/edge-2"],"port":8080,"verdict":"unknown","cause":"DependsOnRequest",
 		 "message":"GET /basket/* is allowed","decidedBy":"`+clientPath+`","fix":"Ask again with a method and a path."}]}`),
-		s.must(200, "GET", "/v2/callers?service="+inboundPath, "").decoded(t))
+		s.must(200, "GET", "/v2/callers?service="+servicePath, "").decoded(t))
 	for query, status := range map[string]int{
-		"/v2/why": 400, "/v2/why?service=" + inboundPath: 400, "/v2/why?client=web&service=" + groupPath: 400, whyBasket + "/": 400, whyBasket + "%00": 400,
+		"/v2/why": 400, "/v2/why?service=" + servicePath: 400, "/v2/why?client=web&service=" + groupPath: 400, whyBasket + "/": 400, whyBasket + "%00": 400,
 		whyBasket + "&port=0": 400, whyBasket + "&method=GET": 400, whyBasket + "&path=/": 400, whyBasket + "&method=GET&path=/%0A": 400,
-		whyBasket + "&method=GET&path=/" + strings.Repeat("a", 2048): 400, "/v2/why?client=*&service=" + inboundPath: 400,
-		whyBasket + "&port=1": 404, whyBasket + "&cluster=acme/edge-9": 404, "/v2/callers?service=example.com": 404, "/v2/callers?service=" + inboundPath + "2": 404,
+		whyBasket + "&method=GET&path=/" + strings.Repeat("a", 2048): 400, "/v2/why?client=*&service=" + servicePath: 400,
+		whyBasket + "&port=1": 404, whyBasket + "&cluster=acme/edge-9": 404, "/v2/callers?service=example.com": 404, "/v2/callers?service=" + servicePath + "2": 404,
 		"/v2/why?client=*&service=example.com&cluster=acme/edge-1": 200, "/v2/why?client=web&service=basket.shop.svc.cluster.local": 400,
 	} {
 		s.must(status, "GET", query, "")
@@ -65,7 +65,7 @@ func TestWhy(t *testing.T) {
 // TestWhyDuringRollout follows a new access point to the service's cluster, and then loses the history.
 func TestWhyDuringRollout(t *testing.T) {
 	const (
-		refusal   = "no access point of client shop/store/v1/production/traffic/basket/web allows PUT /basket/1"
+		rejection = "no access point of client shop/store/v1/production/traffic/basket/web allows PUT /basket/1"
 		admission = "accesspoint shop/store/v1/production/traffic/basket/web/write allows PUT /basket/1"
 	)
 	s := start(t)
@@ -77,9 +77,9 @@ func TestWhyDuringRollout(t *testing.T) {
 	before := s.currentRevision()
 	rollout := s.must(202, "PUT", writePath+serverFirst, writeBody).header.Get("Location")
 	s.visit("edge-1")
-	diff(t, "before its wave", "refused Outdated: a rollout has not reached acme/edge-2, where "+refusal+"; then allowed", s.why(whyWrite))
+	diff(t, "before its wave", "refused Outdated: a rollout has not reached acme/edge-2, where "+rejection+"; then allowed", s.why(whyWrite))
 	s.must(200, "POST", rollout+"/promote", "")
-	diff(t, "before it confirms", "refused Outdated: acme/edge-2 still has revision "+before+", where "+refusal+"; then allowed", s.why(whyWrite))
+	diff(t, "before it confirms", "refused Outdated: acme/edge-2 still has revision "+before+", where "+rejection+"; then allowed", s.why(whyWrite))
 	s.visit("edge-2")
 	diff(t, "in its wave", "allowed Client: "+admission, s.why(whyWrite))
 	reached := s.currentRevision()
@@ -109,8 +109,8 @@ func TestWhyHidesOtherProjects(t *testing.T) {
 		return out
 	}
 	aboutBank := []string{
-		"/v2/why?client=teller&cluster=acme/edge-1&service=" + inboundPath, "/v2/why?client=teller&service=" + inboundPath,
-		"/v2/why?client=vault/teller&service=" + inboundPath, "/v2/why?client=teller&service=example.com", "/v2/callers?service=" + inboundPath,
+		"/v2/why?client=teller&cluster=acme/edge-1&service=" + servicePath, "/v2/why?client=teller&service=" + servicePath,
+		"/v2/why?client=vault/teller&service=" + servicePath, "/v2/why?client=teller&service=example.com", "/v2/callers?service=" + servicePath,
 		"/v2/why?client=web&service=" + bank + "/traffic-group-intents/t/inbound-intents/safe", "/v2/why?client=web&service=safe.bank.mesh.internal",
 		"/v2/callers?service=safe.bank.mesh.internal", "/v2/why?client=web&service=safe.bank",
 	}
@@ -126,7 +126,7 @@ func TestWhyHidesOtherProjects(t *testing.T) {
 		t.Error("a tenant gets no document for a granted host")
 	}
 	stranger.must(404, "GET", whyBasket, "")
-	stranger.must(404, "GET", "/v2/callers?service="+inboundPath, "")
+	stranger.must(404, "GET", "/v2/callers?service="+servicePath, "")
 
 	root.must(201, "PUT", bank+"/traffic-group-intents/t/istio-resources/secret?confirm=true", `{"metadata":{"name":"secret"},"spec":{"clusters":{"clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]},
 		"resource":{"apiVersion":"security.istio.io/v1","kind":"AuthorizationPolicy","metadata":{"name":"secret","namespace":"istio-system"},
@@ -135,7 +135,7 @@ func TestWhyHidesOtherProjects(t *testing.T) {
 	read := whyBasket + "&method=GET&path=/basket/"
 	diff(t, "for an admin", "refused RawPolicy: AuthorizationPolicy istio-system/secret denies GET /basket/1", root.why(read+"1"))
 	diff(t, "for a tenant", "refused RawPolicy: another tenant's AuthorizationPolicy denies GET /basket/1", viewer.why(read+"1"))
-	for _, query := range []string{read + "1", read + "2", whyBasket, "/v2/callers?service=" + inboundPath} {
+	for _, query := range []string{read + "1", read + "2", whyBasket, "/v2/callers?service=" + servicePath} {
 		if body := viewer.must(200, "GET", query, "").body; strings.Contains(body, "secret") || strings.Contains(body, "bank") {
 			t.Errorf("GET %s shows the bank to the shop: %s", query, body)
 		}

@@ -26,7 +26,7 @@ var (
 	errTermEnded         = errors.New("another leader was elected first")
 )
 
-// check returns the result, and an error when the entry has none. A refusal by the
+// check returns the result, and an error when the entry has none. A rejection by the
 // FSM is a result.
 func (r applyResult) check() (applyResult, error) {
 	switch {
@@ -39,7 +39,7 @@ func (r applyResult) check() (applyResult, error) {
 }
 
 // applyResults delivers the FSM's result to the local caller that proposed the entry,
-// even when another node was leader. By then, Set shows the result.
+// even when another node was leader. By then, State shows the result.
 type applyResults struct {
 	nodePrefix [8]byte // random, for each start
 

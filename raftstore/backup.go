@@ -8,15 +8,15 @@ import (
 	"github.com/meshwright/meshwright/raftstore/archive"
 )
 
-// WriteBackup writes a Set of this store as a backup. The backup is written from memory
+// WriteBackup writes a State of this store as a backup. The backup is written from memory
 // and holds up no write. It is encrypted when the disk is. Its content is defined in
 // internal/state/record.go.
-func (s *Store) WriteBackup(ctx context.Context, w io.Writer, set *state.Set) error {
-	return s.keys.WriteBackup(ctx, w, set.ForBackup())
+func (s *Store) WriteBackup(ctx context.Context, w io.Writer, st *state.State) error {
+	return s.keys.WriteBackup(ctx, w, st.ForBackup())
 }
 
 // ReadBackup reads and verifies a whole backup.
-func (s *Store) ReadBackup(r io.Reader) (*state.Set, error) {
+func (s *Store) ReadBackup(r io.Reader) (*state.State, error) {
 	decrypted, err := s.keys.OpenBackup(r)
 	if err != nil {
 		return nil, err

@@ -19,19 +19,19 @@ import (
 func mustBackup(t testing.TB, s *Store) []byte {
 	t.Helper()
 	var b bytes.Buffer
-	if err := s.WriteBackup(t.Context(), &b, s.Set()); err != nil {
+	if err := s.WriteBackup(t.Context(), &b, s.State()); err != nil {
 		t.Fatal(err)
 	}
 	return b.Bytes()
 }
 
-func mustRead(t testing.TB, s *Store, backup []byte) *state.Set {
+func mustRead(t testing.TB, s *Store, backup []byte) *state.State {
 	t.Helper()
-	set, err := s.ReadBackup(bytes.NewReader(backup))
+	st, err := s.ReadBackup(bytes.NewReader(backup))
 	if err != nil {
 		t.Fatal(err)
 	}
-	return set
+	return st
 }
 
 // pairCommand returns a command that gives two clusters the same network.
@@ -62,14 +62,14 @@ func TestBackupUnderLoad(t *testing.T) {
 			}
 		})
 	}
-	network := func(set *state.Set, name string) string {
-		if o := set.Get(clusterPath(name)); o != nil {
+	network := func(st *state.State, name string) string {
+		if o := st.Get(clusterPath(name)); o != nil {
 			return o.Spec.(*intent.ClusterSpec).Network
 		}
 		return ""
 	}
 	for i := range 20 {
-		before := s.Set().Revision()
+		before := s.State().Revision()
 		backup := mustRead(t, s, mustBackup(t, s))
 		if one, two := network(backup, "one"), network(backup, "two"); one != two {
 			t.Errorf("backup %d has one at %s and two at %s", i, one, two)

@@ -63,7 +63,7 @@ func (s *Store) commitBarrier(ctx context.Context) error {
 }
 
 // Barrier returns once this node has applied everything that was committed when it
-// was called. A read of Set after it is linearizable. The error is
+// was called. A read of State after it is linearizable. The error is
 // [intent.ErrUnavailable]; a barrier may always be repeated.
 func (s *Store) Barrier(ctx context.Context) error {
 	err := s.Ready()

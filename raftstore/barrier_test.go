@@ -14,7 +14,7 @@ func TestBarrierSeesWrites(t *testing.T) {
 	// Straight into raft, so that nothing but the barrier waits for it.
 	s.raft.ApplyLog(newLogEntry([]proposal{{proposalID{term: s.raft.CurrentTerm()}, entry(t, cluster("a")).Data}}), 0)
 	mustCatchUp(t, s)
-	if s.Set().Get(clusterPath("a")) == nil {
+	if s.State().Get(clusterPath("a")) == nil {
 		t.Error("the set after a barrier lacks a write from before it")
 	}
 }

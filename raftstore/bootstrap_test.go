@@ -101,7 +101,7 @@ func TestNoSecondStore(t *testing.T) {
 				for _, s := range old {
 					wait.True(t, "all vote", func() bool { return voters(t, s) == "a b c" })
 				}
-				store := old[0].Set().StoreID()
+				store := old[0].State().StoreID()
 				for _, s := range old {
 					mustClose(t, s)
 				}
@@ -147,7 +147,7 @@ func TestScaleUpBeforeFirstNode(t *testing.T) {
 			var stores []string
 			for _, s := range all {
 				waitReady(t, s)
-				stores = append(stores, s.Set().StoreID())
+				stores = append(stores, s.State().StoreID())
 			}
 			if diff := cmp.Diff(slices.Repeat(stores[:1], 3), stores); diff != "" {
 				t.Errorf("stores when a joins %v (-want +got):\n%s", firstJoin, diff)
@@ -165,8 +165,8 @@ func TestBootstrapTogether(t *testing.T) {
 		}
 		for _, s := range all {
 			waitReady(t, s)
-			if s.Set().StoreID() != all[0].Set().StoreID() {
-				t.Errorf("stores %s and %s", s.Set().StoreID(), all[0].Set().StoreID())
+			if s.State().StoreID() != all[0].State().StoreID() {
+				t.Errorf("stores %s and %s", s.State().StoreID(), all[0].State().StoreID())
 			}
 		}
 		wait.True(t, "all vote", func() bool { return len(voters(t, all[0])) == 5 })

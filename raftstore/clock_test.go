@@ -29,8 +29,8 @@ func TestProposerWithWrongClock(t *testing.T) {
 	if now := time.Now(); made.After(now) || held.After(now) || held.Before(made) {
 		t.Errorf("made at %s, held at %s, it is %s", made, held, now)
 	}
-	wait.True(t, "the leader has applied both", func() bool { return a.Set().Revision() == b.Set().Revision() })
-	if diff := cmp.Diff(records(t, a.Set()), records(t, b.Set())); diff != "" {
+	wait.True(t, "the leader has applied both", func() bool { return a.State().Revision() == b.State().Revision() })
+	if diff := cmp.Diff(records(t, a.State()), records(t, b.State())); diff != "" {
 		t.Errorf("two members differ (-leader +follower):\n%s", diff)
 	}
 	checkRestart(t, b, config)
@@ -64,8 +64,8 @@ func TestLeaderWithWrongClock(t *testing.T) {
 					t.Errorf("clock_offset_seconds is %v, want %v", got, ahead.Seconds())
 				}
 				mustClose(t, all[2])
-				var refusal *intent.Error
-				if _, err := acquire(all[0], "second"); !errors.As(err, &refusal) {
+				var rejection *intent.Error
+				if _, err := acquire(all[0], "second"); !errors.As(err, &rejection) {
 					t.Errorf("a lease that is held: %v", err)
 				}
 				time.Sleep(time.Minute) // the bubble's time

@@ -37,7 +37,7 @@ func usedDir(t *testing.T, c Config, reachesBack bool) (want []string) {
 			snapshotNow(t, s)
 		}
 	}
-	want = records(t, s.Set())
+	want = records(t, s.State())
 	mustClose(t, s)
 	if !reachesBack {
 		cutLog(t, c.Dir, end)
@@ -138,7 +138,7 @@ func startDamaged(t *testing.T, c Config, want []string, flips string) bool {
 	if err := s.WaitReady(ctx); err != nil {
 		t.Fatalf("%s: opened, and %v:\n%s", flips, err, log.String())
 	}
-	if diff := cmp.Diff(want, records(t, s.Set())); diff != "" {
+	if diff := cmp.Diff(want, records(t, s.State())); diff != "" {
 		t.Errorf("%s: serves data that was not stored (-want +got):\n%s", flips, diff)
 	}
 	mustPropose(t, s, cluster("later"))

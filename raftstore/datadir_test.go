@@ -192,7 +192,7 @@ func TestEncryptedDirectory(t *testing.T) {
 		mustPropose(t, s, write)
 		snapshotNow(t, s)
 		mustPropose(t, s, cluster("b"))
-		before := records(t, s.Set())
+		before := records(t, s.State())
 		backup := mustBackup(t, s)
 		if bytes.Contains(backup, []byte(secret)) == encrypted {
 			t.Errorf("encrypted %t: the secret can be read in a backup: %t", encrypted, encrypted)
@@ -202,7 +202,7 @@ func TestEncryptedDirectory(t *testing.T) {
 			t.Errorf("encrypted %t: files that show the secret (-want +got):\n%s", encrypted, diff)
 		}
 		s = mustBeReady(t, c)
-		if diff := cmp.Diff(before, records(t, s.Set())); diff != "" {
+		if diff := cmp.Diff(before, records(t, s.State())); diff != "" {
 			t.Errorf("encrypted %t: after a restart (-before +after):\n%s", encrypted, diff)
 		}
 		if _, err := rules.Commit(t.Context(), s, restoreOf(mustRead(t, s, backup))); err != nil {
@@ -230,7 +230,7 @@ func TestMembersWithDifferentKeys(t *testing.T) {
 		b := mustBeReady(t, config)
 		mustPropose(t, b, cluster(uniqueName()))
 		mustCatchUp(t, b)
-		if diff := cmp.Diff(records(t, a.Set()), records(t, b.Set())); diff != "" {
+		if diff := cmp.Diff(records(t, a.State()), records(t, b.State())); diff != "" {
 			t.Errorf("set (-a +b):\n%s", diff)
 		}
 	}
@@ -257,7 +257,7 @@ func writeSecret(t *testing.T, c Config, secret string) []string {
 		}
 	}
 	defer mustClose(t, s)
-	return records(t, s.Set())[1:]
+	return records(t, s.State())[1:]
 }
 
 // TestRotateKey gives a node without encryption a key, then another one. It must not
@@ -302,7 +302,7 @@ func TestRotateKey(t *testing.T) {
 			continue
 		}
 		s := mustBeReady(t, c)
-		if diff := cmp.Diff(want, records(t, s.Set())[1:]); diff != "" {
+		if diff := cmp.Diff(want, records(t, s.State())[1:]); diff != "" {
 			t.Errorf("step %d (-want +got):\n%s", i, diff)
 		}
 		mustClose(t, s)

@@ -19,10 +19,10 @@ const (
 // A digestRequest is the state at a log entry that has requested a digest.
 type digestRequest struct {
 	index uint64
-	set   *state.Set
+	state *state.State
 }
 
-// A stateDigest is the [state.Set.Digest] at a log entry.
+// A stateDigest is the [state.State.Digest] at a log entry.
 type stateDigest struct {
 	Index uint64 `json:"index"`
 	Hash  string `json:"hash"`
@@ -52,7 +52,7 @@ func (s *Store) computeDigest(ctx context.Context) {
 	if request == nil {
 		return
 	}
-	hash, err := request.set.Digest(ctx)
+	hash, err := request.state.Digest(ctx)
 	if err == nil {
 		s.digest.Store(&stateDigest{request.index, hash})
 	} else if ctx.Err() == nil {

@@ -33,7 +33,7 @@ func TestDivergedMembers(t *testing.T) {
 		}
 		expect(0, 0, 0)
 
-		other, _, err := rules.Apply(all[2].Set(), cluster("extra"))
+		other, _, err := rules.Apply(all[2].State(), cluster("extra"))
 		if err != nil {
 			t.Fatal(err)
 		}

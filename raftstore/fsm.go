@@ -16,12 +16,12 @@ import (
 // view is the state that readers see. It is immutable, except that changed is closed once
 // the next view is published.
 type view struct {
-	set     *state.Set
+	state   *state.State
 	recent  recentChanges
 	changed chan struct{}
 }
 
-// fsm adapts [state.Set] to raft: it decodes an entry, applies it, and publishes the
+// fsm adapts [state.State] to raft: it decodes an entry, applies it, and publishes the
 // result. raft calls its methods from one goroutine at a time.
 type fsm struct {
 	closing         context.Context // done: stop writing a snapshot
@@ -42,15 +42,15 @@ func newFSM(closing context.Context, c Config, m *metrics, fail func(error)) *fs
 		closing: closing, newestFormat: c.newestFormat, maxTransactions: c.RecentTransactions,
 		metrics: m, results: newApplyResults(), fail: fail,
 	}
-	f.view.Store(&view{set: state.InitialSet(), changed: make(chan struct{})})
+	f.view.Store(&view{state: state.Initial(), changed: make(chan struct{})})
 	return f
 }
 
 // publish replaces the view and wakes the readers that wait for a change.
-func (f *fsm) publish(set *state.Set, recent recentChanges) {
-	old := f.view.Swap(&view{set: set, recent: recent, changed: make(chan struct{})})
+func (f *fsm) publish(st *state.State, recent recentChanges) {
+	old := f.view.Swap(&view{state: st, recent: recent, changed: make(chan struct{})})
 	close(old.changed)
-	f.metrics.revision.Set(float64(set.Revision()))
+	f.metrics.revision.Set(float64(st.Revision()))
 }
 
 // Apply applies one entry.
@@ -60,7 +60,7 @@ func (f *fsm) Apply(l *raft.Log) any { return f.ApplyBatch([]*raft.Log{l})[0] }
 // that of its last proposal.
 func (f *fsm) ApplyBatch(logs []*raft.Log) []any {
 	current := f.view.Load()
-	set, recent := current.set, current.recent
+	st, recent := current.state, current.recent
 	results := make([]any, len(logs))
 	type applied struct {
 		id     proposalID
@@ -77,17 +77,17 @@ func (f *fsm) ApplyBatch(logs []*raft.Log) []any {
 			continue
 		}
 		for _, p := range entry {
-			next, result := f.apply(set, l, p)
-			if next.Revision() != set.Revision() { // status reports and receipts change nothing that clients watch
+			next, result := f.apply(st, l, p)
+			if next.Revision() != st.Revision() { // status reports and receipts change nothing that clients watch
 				tx := state.Transaction{Revision: result.result.Revision, Changes: result.result.Changes, TraceParent: result.traceParent}
 				recent = recent.append(tx, f.maxTransactions, maxRecentChanges)
 			}
-			set, results[i] = next, result
+			st, results[i] = next, result
 			proposals = append(proposals, applied{p.id, result})
 		}
 	}
-	if set != current.set {
-		f.publish(set, recent)
+	if st != current.state {
+		f.publish(st, recent)
 	}
 	for _, p := range proposals {
 		f.results.deliver(p.id, p.result)
@@ -95,23 +95,23 @@ func (f *fsm) ApplyBatch(logs []*raft.Log) []any {
 	return results
 }
 
-// apply applies one proposal in a log entry to a Set.
-func (f *fsm) apply(set *state.Set, l *raft.Log, p proposal) (*state.Set, applyResult) {
+// apply applies one proposal in a log entry to a State.
+func (f *fsm) apply(st *state.State, l *raft.Log, p proposal) (*state.State, applyResult) {
 	if f.applyErr != nil {
-		return set, applyResult{err: f.applyErr}
+		return st, applyResult{err: f.applyErr}
 	}
 	if p.id.term != l.Term {
-		return set, applyResult{term: l.Term, err: errTermEnded}
+		return st, applyResult{term: l.Term, err: errTermEnded}
 	}
 	outcome, err := state.DecodeOutcome(p.outcome, f.newestFormat)
 	if err != nil {
-		return set, f.stop(l, err)
+		return st, f.stop(l, err)
 	}
 	traceParent, endSpan := f.startApplySpan(outcome)
-	next, result, err := set.Apply(outcome, l.AppendedAt)
+	next, result, err := st.Apply(outcome, l.AppendedAt)
 	endSpan(result.Revision)
 	if err != nil && !isRejection(err) {
-		return set, f.stop(l, err)
+		return st, f.stop(l, err)
 	}
 	if outcome.RequestsDigest {
 		f.digestRequest.Store(&digestRequest{l.Index, next})
@@ -135,19 +135,19 @@ func (f *fsm) Snapshot() (raft.FSMSnapshot, error) {
 	if f.applyErr != nil {
 		return nil, f.applyErr
 	}
-	return &fsmSnapshot{set: f.view.Load().set, closing: f.closing, metrics: f.metrics}, nil
+	return &fsmSnapshot{state: f.view.Load().state, closing: f.closing, metrics: f.metrics}, nil
 }
 
-// Restore reads and verifies a whole snapshot before it publishes the Set. The recent
+// Restore reads and verifies a whole snapshot before it publishes the State. The recent
 // changes start anew, since a snapshot has no transactions.
 func (f *fsm) Restore(r io.ReadCloser) error {
-	set, err := archive.ReadSet(r, f.newestFormat)
+	st, err := archive.ReadSet(r, f.newestFormat)
 	if err != nil {
 		f.restoreErr = err
 		return err
 	}
 	f.restoreErr = nil
-	f.publish(set, recentChanges{before: set.Revision()})
+	f.publish(st, recentChanges{before: st.Revision()})
 	f.results.failAll()
 	return nil
 }

@@ -18,12 +18,12 @@ import (
 // entry returns the log entry of a command that was decided on an empty store.
 func entry(t testing.TB, c rules.Command) *raft.Log {
 	t.Helper()
-	return entryOn(t, state.NewSet(), c)
+	return entryOn(t, state.New(), c)
 }
 
-func entryOn(t testing.TB, set *state.Set, c rules.Command) *raft.Log {
+func entryOn(t testing.TB, st *state.State, c rules.Command) *raft.Log {
 	t.Helper()
-	d, err := rules.Decide(set, c)
+	d, err := rules.Decide(st, c)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -95,7 +95,7 @@ func TestUnknownEntryStopsFSM(t *testing.T) {
 			if len(failures) != 1 || !strings.Contains(failures[0].Error(), "entry 7") {
 				t.Errorf("failures %v, want one that names entry 7", failures)
 			}
-			if diff := cmp.Diff([]string{"a"}, names(f.view.Load().set)); diff != "" {
+			if diff := cmp.Diff([]string{"a"}, names(f.view.Load().state)); diff != "" {
 				t.Errorf("set (-want +got):\n%s", diff)
 			}
 			if _, err := f.Snapshot(); err != failures[0] {
@@ -144,9 +144,9 @@ func TestApplyWithoutRevision(t *testing.T) {
 	}
 	again := cluster("a")
 	again.ID, again.Ops[0].Method = "0190c2f0-0000-7000-8000-000000000001", intent.Put
-	f.Apply(entryOn(t, f.view.Load().set, again)) // changes nothing, but is remembered
+	f.Apply(entryOn(t, f.view.Load().state, again)) // changes nothing, but is remembered
 	f.Apply(entry(t, cluster("b")))
-	if got := len(f.view.Load().set.ClusterStatus(clusterPath("a")).Types); got != 1 {
+	if got := len(f.view.Load().state.ClusterStatus(clusterPath("a")).Types); got != 1 {
 		t.Fatalf("%d acknowledgments, want 1", got)
 	}
 	for rev, want := range [][]intent.Revision{{1, 2}, {2}, nil} {

@@ -123,7 +123,7 @@ func TestRotateKeyOnFullDisk(t *testing.T) {
 	testfile.Remove(t, ballast)
 	c.EncryptionKeyFile = accesstest.KeyringFile(t, one)
 	s := mustBeReady(t, c)
-	if diff := cmp.Diff(want, records(t, s.Set())[1:]); diff != "" {
+	if diff := cmp.Diff(want, records(t, s.State())[1:]); diff != "" {
 		t.Errorf("set (-want +got):\n%s", diff)
 	}
 }

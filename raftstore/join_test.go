@@ -137,7 +137,7 @@ func TestJoinAtMemberAddress(t *testing.T) {
 			return err != nil && strings.Contains(err.Error(), "member "+string(away.transport.NodeID)+" has the address c"+port) && strings.Contains(err.Error(), "--replace")
 		})
 		_, err := all[0].InviteMember(t.Context(), "c"+port)
-		if refusal, ok := errors.AsType[*intent.Error](err); !ok || refusal.Kind != intent.Conflict || !strings.Contains(refusal.Detail, string(away.transport.NodeID)) {
+		if rejection, ok := errors.AsType[*intent.Error](err); !ok || rejection.Kind != intent.Conflict || !strings.Contains(rejection.Detail, string(away.transport.NodeID)) {
 			t.Errorf("inviting the new node: %v, want a conflict with member %s", err, away.transport.NodeID)
 		}
 		if m := memberOn(t, all[0], "c"); m.ID != string(away.transport.NodeID) {
@@ -176,7 +176,7 @@ func TestReplaceMember(t *testing.T) {
 		config := hostConfig(t, w, "c", "a")
 		config.Replace = true
 		back := mustBeReady(t, config)
-		if back.Set().Get(clusterPath("a")) == nil {
+		if back.State().Get(clusterPath("a")) == nil {
 			t.Error("the new node is ready and lacks an earlier write")
 		}
 		wait.True(t, "it votes", func() bool { return voters(t, all[0]) == "a b c" })
@@ -204,7 +204,7 @@ func TestJoinWhileLookupHangs(t *testing.T) {
 
 // TestExpiredCertificate expects the reason in the logs of both nodes.
 func TestExpiredCertificate(t *testing.T) {
-	authority := accesstest.NewAuthority(t)
+	authority := accesstest.NewCA(t)
 	c := tlsConfig(t, authority, authority.ServerCertificate())
 	log := captureLog(&c)
 	a := mustBeReady(t, c)
@@ -253,7 +253,7 @@ func TestLogBrokenConnections(t *testing.T) {
 }
 
 // tlsConfig is a node that shows a certificate to other nodes.
-func tlsConfig(t *testing.T, authority *accesstest.Authority, pair tls.Certificate, join ...*Store) Config {
+func tlsConfig(t *testing.T, authority *accesstest.CA, pair tls.Certificate, join ...*Store) Config {
 	t.Helper()
 	c := peerConfig(t, join...)
 	c.TLS = func() *tls.Config {
@@ -265,7 +265,7 @@ func tlsConfig(t *testing.T, authority *accesstest.Authority, pair tls.Certifica
 // TestMemberCertificates connects nodes by mutual TLS. Only a server's certificate
 // of their authority is accepted.
 func TestMemberCertificates(t *testing.T) {
-	authority, stranger := accesstest.NewAuthority(t), accesstest.NewAuthority(t)
+	authority, stranger := accesstest.NewCA(t), accesstest.NewCA(t)
 
 	a := mustBeReady(t, tlsConfig(t, authority, authority.ServerCertificate()))
 	b := mustBeReady(t, tlsConfig(t, authority, authority.ServerCertificate(), a))

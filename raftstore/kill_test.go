@@ -77,16 +77,16 @@ func TestKill(t *testing.T) {
 			t.Fatalf("round %d, killed after %d lines: %v", round, lines, err)
 		}
 		waitReady(t, s)
-		set := s.Set()
+		st := s.State()
 		for name, revision := range acknowledged {
-			o := set.Get(clusterPath(name))
+			o := st.Get(clusterPath(name))
 			if o == nil || o.Metadata.ResourceVersion != revision {
 				t.Fatalf("round %d, killed after %d lines: %s, acknowledged at revision %s, is %v", round, lines, name, revision, o)
 			}
 		}
-		if int(set.Revision()) != set.Len(intent.KindCluster) {
+		if int(st.Revision()) != st.Len(intent.KindCluster) {
 			t.Fatalf("round %d: revision %d, but %d clusters: a write was applied twice or not at all",
-				round, set.Revision(), set.Len(intent.KindCluster))
+				round, st.Revision(), st.Len(intent.KindCluster))
 		}
 		mustClose(t, s)
 	}

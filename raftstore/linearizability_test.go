@@ -155,7 +155,7 @@ func (c *client) read(ctx context.Context, key string) {
 	} else if node.Ready() != nil {
 		return
 	}
-	o := node.Set().Get(clusterPath(key))
+	o := node.State().Get(clusterPath(key))
 	c.seen[key] = o
 	c.add(c.id, call{key: key}, called, outcome{value: valueOf(o)})
 }
@@ -201,7 +201,7 @@ func (c *client) write(ctx context.Context, key string, conditional bool) {
 		out, done := c.propose(ctx, node, command)
 		if done {
 			if !out.missed && !out.unknown {
-				c.seen[key] = node.Set().Get(clusterPath(key))
+				c.seen[key] = node.State().Get(clusterPath(key))
 			}
 			c.add(c.id, in, called, out)
 			return
@@ -224,11 +224,11 @@ func (c *client) propose(ctx context.Context, node *Store, command rules.Command
 		ctx = early
 	}
 	_, err := rules.Commit(ctx, node, command)
-	var refusal *intent.Error
+	var rejection *intent.Error
 	switch {
 	case err == nil:
 		return out, true
-	case errors.As(err, &refusal):
+	case errors.As(err, &rejection):
 		return outcome{missed: true}, true
 	case errors.Is(err, intent.ErrUnavailable):
 		return out, false

@@ -108,7 +108,7 @@ func cluster(names ...string) rules.Command {
 	return c
 }
 
-func restoreOf(backup *state.Set) rules.Command {
+func restoreOf(backup *state.State) rules.Command {
 	return rules.Command{Kind: rules.Restore, At: time.Now(), Backup: backup}
 }
 
@@ -153,10 +153,10 @@ func captureLog(c *Config) *process.Log {
 // checkRestart restarts a node, which must have the same records afterwards, and returns it.
 func checkRestart(t testing.TB, s *Store, c Config) *Store {
 	t.Helper()
-	before := records(t, s.Set())
+	before := records(t, s.State())
 	mustClose(t, s)
 	s = mustBeReady(t, c)
-	if diff := cmp.Diff(before, records(t, s.Set())); diff != "" {
+	if diff := cmp.Diff(before, records(t, s.State())); diff != "" {
 		t.Errorf("after a restart (-before +after):\n%s", diff)
 	}
 	return s
@@ -165,16 +165,16 @@ func checkRestart(t testing.TB, s *Store, c Config) *Store {
 // checkClusters checks the sorted names of a node's clusters.
 func checkClusters(t testing.TB, s *Store, want ...string) {
 	t.Helper()
-	if diff := cmp.Diff(want, names(s.Set())); diff != "" {
+	if diff := cmp.Diff(want, names(s.State())); diff != "" {
 		t.Errorf("clusters of %s (-want +got):\n%s", s.Address(), diff)
 	}
 }
 
-// records returns the records of a Set as texts that can be compared.
-func records(t testing.TB, set *state.Set) []string {
+// records returns the records of a State as texts that can be compared.
+func records(t testing.TB, st *state.State) []string {
 	t.Helper()
 	var out []string
-	for r := range set.Records() {
+	for r := range st.Records() {
 		text, err := json.Marshal(r)
 		if err != nil {
 			t.Fatal(err)
@@ -184,9 +184,9 @@ func records(t testing.TB, set *state.Set) []string {
 	return out
 }
 
-func names(set *state.Set) []string {
+func names(st *state.State) []string {
 	var out []string
-	for o := range set.List(intent.KindCluster, "") {
+	for o := range st.List(intent.KindCluster, "") {
 		out = append(out, o.Metadata.Name)
 	}
 	slices.Sort(out)

@@ -236,7 +236,7 @@ func (s *Store) addMember(ctx context.Context, c memberChange) error {
 	if current.ID != "" { // members may have each other's addresses for a moment, after they changed them
 		holder = raft.Server{}
 	}
-	switch format := s.Set().Format(); {
+	switch format := s.State().Format(); {
 	case c.Format < format:
 		return fmt.Errorf("%w: the store has format %d, and this node's release reads formats up to %d", transport.ErrReleaseTooOld, format, c.Format)
 	case current.ID == "" && c.Member:

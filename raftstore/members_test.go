@@ -48,11 +48,11 @@ func TestRemoveMembers(t *testing.T) {
 		if got := voters(t, all[2]); got != "c" {
 			t.Errorf("members %q, want c", got)
 		}
-		var refusal *intent.Error
-		if err := all[2].RemoveMember(t.Context(), string(all[2].transport.NodeID)); !errors.As(err, &refusal) || refusal.Kind != intent.Conflict {
+		var rejection *intent.Error
+		if err := all[2].RemoveMember(t.Context(), string(all[2].transport.NodeID)); !errors.As(err, &rejection) || rejection.Kind != intent.Conflict {
 			t.Errorf("removing the last voter: %v", err)
 		}
-		if err := all[2].RemoveMember(t.Context(), "nobody"); !errors.As(err, &refusal) || refusal.Kind != intent.NotFound {
+		if err := all[2].RemoveMember(t.Context(), "nobody"); !errors.As(err, &rejection) || rejection.Kind != intent.NotFound {
 			t.Errorf("removing nobody: %v", err)
 		}
 	})
@@ -96,8 +96,8 @@ func TestRemoveMembersAtOnce(t *testing.T) {
 		}
 		refused := 0
 		for range all[1:] {
-			var refusal *intent.Error
-			if err := <-ended; errors.As(err, &refusal) && refusal.Kind == intent.Conflict {
+			var rejection *intent.Error
+			if err := <-ended; errors.As(err, &rejection) && rejection.Kind == intent.Conflict {
 				refused++
 			} else if err != nil {
 				t.Error(err)
@@ -232,12 +232,12 @@ func TestGrowAndShrink(t *testing.T) {
 	mustCatchUp(t, left)
 	lost := 0
 	for _, name := range made {
-		if left.Set().Get(clusterPath(name)) == nil {
+		if left.State().Get(clusterPath(name)) == nil {
 			lost++
 		}
 	}
-	if lost > 0 || left.Set().Len(intent.KindCluster) != len(made) {
-		t.Errorf("%d of %d acknowledged writes are lost, the store has %d", lost, len(made), left.Set().Len(intent.KindCluster))
+	if lost > 0 || left.State().Len(intent.KindCluster) != len(made) {
+		t.Errorf("%d of %d acknowledged writes are lost, the store has %d", lost, len(made), left.State().Len(intent.KindCluster))
 	}
 	slices.Sort(took)
 	at := func(part float64) time.Duration {

@@ -70,7 +70,7 @@ func TestStartWithoutJoin(t *testing.T) {
 		c := hostConfig(t, w, "c")
 		log := captureLog(&c)
 		mustBeReady(t, c)
-		want := "to make it a member of store " + all[0].Set().StoreID() + ", start it with --join and an empty data directory"
+		want := "to make it a member of store " + all[0].State().StoreID() + ", start it with --join and an empty data directory"
 		wait.True(t, "it names the fix", func() bool { return log.Contains(want) })
 	})
 }
@@ -79,7 +79,7 @@ func TestStartWithoutJoin(t *testing.T) {
 func TestInviteMemberOfOtherStore(t *testing.T) {
 	a, b := mustBeReady(t, peerConfig(t)), mustBeReady(t, peerConfig(t))
 	_, err := a.InviteMember(t.Context(), b.Address())
-	if refusal, ok := err.(*intent.Error); !ok || refusal.Kind != intent.Conflict || !strings.Contains(err.Error(), "empty data directory") {
+	if rejection, ok := err.(*intent.Error); !ok || rejection.Kind != intent.Conflict || !strings.Contains(err.Error(), "empty data directory") {
 		t.Errorf("inviting a node that has a store: %v", err)
 	}
 	mustClose(t, b)
@@ -88,7 +88,7 @@ func TestInviteMemberOfOtherStore(t *testing.T) {
 	log := captureLog(&c)
 	b = mustBeReady(t, c)
 	wait.True(t, "it says why it does not join", func() bool { return log.Contains("another store answers") })
-	if b.Set().StoreID() == a.Set().StoreID() {
+	if b.State().StoreID() == a.State().StoreID() {
 		t.Error("a node that had a store has joined another one")
 	}
 }

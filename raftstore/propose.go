@@ -23,7 +23,7 @@ func (s *Store) Update(ctx context.Context, priority state.Priority, decide stat
 // Propose puts an outcome into the log and returns its result once this node has
 // applied it. Set shows the result from then on.
 //
-// The error is that of [state.Set.Apply], [intent.ErrUnavailable] (the outcome was not
+// The error is that of [state.State.Apply], [intent.ErrUnavailable] (the outcome was not
 // applied and may be repeated) or [intent.ErrUnknownOutcome] (it may have been
 // applied: read first).
 func (s *Store) Propose(ctx context.Context, o *state.Outcome) (state.Result, error) {
@@ -55,7 +55,7 @@ func (s *Store) propose(ctx context.Context, o *state.Outcome) (state.Result, er
 	if s.logs.Reserve.IsFull() {
 		return state.Result{}, fmt.Errorf("propose: %w: %w", intent.ErrUnavailable, intent.ErrDiskFull)
 	}
-	entry, err := o.Encode(s.Set().Format())
+	entry, err := o.Encode(s.State().Format())
 	if err != nil {
 		return state.Result{}, fmt.Errorf("propose: %w", err)
 	}
@@ -83,7 +83,7 @@ func (s *Store) submitInChunks(ctx context.Context, entry []byte, traceParent st
 
 // submitOutcome encodes and submits a small outcome, even before the store is ready.
 func (s *Store) submitOutcome(ctx context.Context, o *state.Outcome) (state.Result, error) {
-	entry, err := o.Encode(s.Set().Format())
+	entry, err := o.Encode(s.State().Format())
 	if err != nil {
 		return state.Result{}, err
 	}

@@ -108,16 +108,16 @@ func TestTraceForwardedProposal(t *testing.T) {
 	})
 }
 
-func TestRefusalLeavesSet(t *testing.T) {
+func TestRejectionLeavesSet(t *testing.T) {
 	s := mustBeReady(t, testConfig(t.TempDir()))
 	mustPropose(t, s, cluster("a"))
-	before, changed := s.Set(), s.Changed()
+	before, changed := s.State(), s.Changed()
 	twice := cluster("b", "a") // the second one exists: neither is made
 	_, err := rules.Commit(t.Context(), s, twice)
-	if refusal, ok := errors.AsType[*intent.Error](err); !ok || refusal.Kind != intent.Conflict || refusal.Op != 1 {
+	if rejection, ok := errors.AsType[*intent.Error](err); !ok || rejection.Kind != intent.Conflict || rejection.Op != 1 {
 		t.Errorf("error %v, want a conflict at operation 1", err)
 	}
-	if s.Set() != before {
+	if s.State() != before {
 		t.Error("a refused command put another set in place")
 	}
 	select {
@@ -166,7 +166,7 @@ func TestConcurrentProposals(t *testing.T) {
 		t.Errorf("acknowledged writes, and those in the feed (-want +got):\n%s", diff)
 	}
 	slices.Sort(acknowledged)
-	if diff := cmp.Diff(acknowledged, names(s.Set())); diff != "" {
+	if diff := cmp.Diff(acknowledged, names(s.State())); diff != "" {
 		t.Errorf("set (-want +got):\n%s", diff)
 	}
 }
@@ -193,17 +193,17 @@ func TestEveryNodeTakesWrites(t *testing.T) {
 			name := fmt.Sprint("c", i)
 			want = append(want, name)
 			r := mustPropose(t, s, cluster(name))
-			if r.Revision != intent.Revision(i+1) || s.Set().Get(clusterPath(name)) != r.Objects[0] || len(r.Changes) != 1 {
-				t.Errorf("node %d answered %+v and shows %v", i, r, s.Set().Get(clusterPath(name)))
+			if r.Revision != intent.Revision(i+1) || s.State().Get(clusterPath(name)) != r.Objects[0] || len(r.Changes) != 1 {
+				t.Errorf("node %d answered %+v and shows %v", i, r, s.State().Get(clusterPath(name)))
 			}
 			_, err := rules.Commit(t.Context(), s, cluster(name))
-			if refusal, ok := errors.AsType[*intent.Error](err); !ok || refusal.Kind != intent.Conflict {
+			if rejection, ok := errors.AsType[*intent.Error](err); !ok || rejection.Kind != intent.Conflict {
 				t.Errorf("node %d refuses with %v", i, err)
 			}
 		}
 		for i, s := range all {
 			mustCatchUp(t, s)
-			if diff := cmp.Diff(want, names(s.Set())); diff != "" {
+			if diff := cmp.Diff(want, names(s.State())); diff != "" {
 				t.Errorf("node %d (-want +got):\n%s", i, diff)
 			}
 		}

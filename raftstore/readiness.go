@@ -62,15 +62,15 @@ func (s *Store) catchUp(ctx context.Context) error {
 		if err := s.upgradeFormat(ctx); err != nil {
 			return err
 		}
-		if s.Set().StoreID() == "" { // the store is new
+		if s.State().StoreID() == "" { // the store is new
 			if _, err := s.submitOutcome(ctx, &state.Outcome{StoreID: string(s.transport.NodeID)}); err != nil {
 				return err
 			}
 		}
 	}
-	if settings := s.config.Settings.WithDefaults(s.Set().Settings()); settings != s.Set().Settings() {
+	if settings := s.config.Settings.WithDefaults(s.State().Settings()); settings != s.State().Settings() {
 		s.setNotReady(errChangingSettings)
-		outcome, err := s.Set().Configure(settings, time.Now())
+		outcome, err := s.State().Configure(settings, time.Now())
 		if err != nil {
 			return err
 		}
@@ -78,7 +78,7 @@ func (s *Store) catchUp(ctx context.Context) error {
 			return err
 		}
 	}
-	return s.becomeMember(s.Set().StoreID())
+	return s.becomeMember(s.State().StoreID())
 }
 
 // setNotReady sets the error that [Store.Ready] returns until the store is ready.

@@ -36,7 +36,7 @@ func TestReadyMeansApplied(t *testing.T) {
 	var wg sync.WaitGroup
 	for range 16 {
 		wg.Go(func() {
-			for s.Set().Revision() < writes {
+			for s.State().Revision() < writes {
 				if _, err := rules.Commit(t.Context(), s, cluster(uniqueName())); err != nil {
 					t.Error(err)
 					return
@@ -45,7 +45,7 @@ func TestReadyMeansApplied(t *testing.T) {
 		})
 	}
 	wg.Wait()
-	want := s.Set().Revision()
+	want := s.State().Revision()
 	mustClose(t, s)
 
 	s = mustOpen(t, c)
@@ -57,7 +57,7 @@ func TestReadyMeansApplied(t *testing.T) {
 			t.Fatal(s.Ready())
 		}
 	}
-	if got := s.Set().Revision(); got != want {
+	if got := s.State().Revision(); got != want {
 		t.Errorf("ready at revision %d, want %d", got, want)
 	}
 	if !sawShut {

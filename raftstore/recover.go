@@ -81,9 +81,9 @@ func recoverDir(c Config, dryRun bool) (recovery Recovery, err error) {
 	if err != nil && !(dryRun && fsm.isRestored) {
 		return recovery, errors.Join(err, fsm.restoreErr)
 	}
-	set := fsm.view.Load().set
-	recovery.StoreID, recovery.Revision, recovery.NewStoreID = set.StoreID(), set.Revision(), fsm.newStoreID
-	for e := range set.History() {
+	st := fsm.view.Load().state
+	recovery.StoreID, recovery.Revision, recovery.NewStoreID = st.StoreID(), st.Revision(), fsm.newStoreID
+	for e := range st.History() {
 		recovery.LastChange = e.At
 		break
 	}
@@ -115,6 +115,6 @@ func (f *recoveryFSM) Snapshot() (raft.FSMSnapshot, error) {
 		return nil, errors.New("this is a dry run")
 	}
 	s := snapshot.(*fsmSnapshot)
-	s.set = s.set.WithNewStoreID(f.newStoreID)
+	s.state = s.state.WithNewStoreID(f.newStoreID)
 	return s, nil
 }

@@ -29,7 +29,7 @@ func TestRecover(t *testing.T) {
 	if _, err := Recover(configs[2], true); err == nil || !strings.Contains(err.Error(), "in use") {
 		t.Errorf("of a node that runs: error %v", err)
 	}
-	before := c.Set()
+	before := c.State()
 	mustClose(t, c)
 	mustPropose(t, a, cluster("lost"))
 	mustClose(t, a)
@@ -54,7 +54,7 @@ func TestRecover(t *testing.T) {
 	}
 	configs[2].Join, configs[2].Addr = nil, "127.0.0.1:0" // The node moves, too.
 	c = mustBeReady(t, configs[2])
-	if id := c.Set().StoreID(); id != done.NewStoreID || id == want.StoreID {
+	if id := c.State().StoreID(); id != done.NewStoreID || id == want.StoreID {
 		t.Errorf("store %s, want %s", id, done.NewStoreID)
 	}
 	if got, want := mustPropose(t, c, cluster("c")).Revision, before.Revision()+state.RevisionGap+1; got != want {
@@ -68,7 +68,7 @@ func TestRecover(t *testing.T) {
 	d := mustBeReady(t, peerConfig(t, c))
 	mustPropose(t, d, cluster("d"))
 	checkClusters(t, c, "a", "c", "d")
-	if old.Ready() == nil || old.Set().StoreID() == done.NewStoreID {
+	if old.Ready() == nil || old.State().StoreID() == done.NewStoreID {
 		t.Error("a member of the old store mixes with the new one")
 	}
 }

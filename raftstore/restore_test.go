@@ -22,7 +22,7 @@ func TestRestoreInChunks(t *testing.T) {
 	c.SnapshotThreshold, c.SnapshotInterval = 2, 20*time.Millisecond
 	s := mustBeReady(t, c)
 	mustPropose(t, s, cluster("gone"))
-	backup := state.NewSet()
+	backup := state.New()
 	for start := 0; start < 5000; start += intent.MaxOps {
 		var some []string
 		for i := start; i < min(5000, start+intent.MaxOps); i++ {
@@ -34,7 +34,7 @@ func TestRestoreInChunks(t *testing.T) {
 		}
 		backup = next
 	}
-	before := records(t, s.Set().ForBackup())[1:] // the header tells the time
+	before := records(t, s.State().ForBackup())[1:] // the header tells the time
 
 	ctx, cancel := context.WithCancel(t.Context())
 	broken := make(chan error, 1)
@@ -49,7 +49,7 @@ func TestRestoreInChunks(t *testing.T) {
 	}
 	mustClose(t, s)
 	s = mustBeReady(t, c)
-	if diff := cmp.Diff(before, records(t, s.Set().ForBackup())[1:]); diff != "" {
+	if diff := cmp.Diff(before, records(t, s.State().ForBackup())[1:]); diff != "" {
 		t.Errorf("after a restore that was given up (-before +after):\n%s", diff)
 	}
 
@@ -57,10 +57,10 @@ func TestRestoreInChunks(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if len(r.Changes) != 5001 || r.Revision != s.Set().Revision() || s.Set().Get(clusterPath("gone")) != nil {
-		t.Errorf("%d changes, revision %d of %d", len(r.Changes), r.Revision, s.Set().Revision())
+	if len(r.Changes) != 5001 || r.Revision != s.State().Revision() || s.State().Get(clusterPath("gone")) != nil {
+		t.Errorf("%d changes, revision %d of %d", len(r.Changes), r.Revision, s.State().Revision())
 	}
-	if diff := cmp.Diff(names(backup), names(s.Set())); diff != "" {
+	if diff := cmp.Diff(names(backup), names(s.State())); diff != "" {
 		t.Errorf("after a restore (-backup +store):\n%s", diff)
 	}
 	checkRestart(t, s, c)
@@ -80,7 +80,7 @@ func TestRestoreByFollower(t *testing.T) {
 	}
 	mustCatchUp(t, a)
 	for _, s := range []*Store{a, b} {
-		if o := s.Set().Get(clusterPath("large")); o == nil || o.Metadata.Description != large.Ops[0].Object.Metadata.Description {
+		if o := s.State().Get(clusterPath("large")); o == nil || o.Metadata.Description != large.Ops[0].Object.Metadata.Description {
 			t.Errorf("after the restore it is %v", o)
 		}
 	}

@@ -216,7 +216,7 @@ func withRig(t *testing.T, seed uint64, delay time.Duration, run func(t *testing
 }
 
 // agree waits until every node has caught up, adds a last read of each one to the
-// history, and compares their Sets.
+// history, and compares their States.
 func (f *rig) agree(t *testing.T, h *history) {
 	t.Helper()
 	time.Sleep(5 * time.Second) // the bubble's: all messages in flight have arrived
@@ -233,9 +233,9 @@ func (f *rig) agree(t *testing.T, h *history) {
 		for k := range keys {
 			key := fmt.Sprint("k", k)
 			called := h.clock.Add(1)
-			h.add(100+i, call{key: key}, called, outcome{value: valueOf(s.Set().Get(clusterPath(key)))})
+			h.add(100+i, call{key: key}, called, outcome{value: valueOf(s.State().Get(clusterPath(key)))})
 		}
-		got := records(t, s.Set())
+		got := records(t, s.State())
 		if want == nil {
 			want = got
 		}

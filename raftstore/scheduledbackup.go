@@ -73,7 +73,7 @@ func (s *Store) backupIfDue(ctx context.Context, schedule BackupSchedule) (time.
 
 // backupPrefix is how the names of this store's backups begin.
 func (s *Store) backupPrefix() string {
-	return fmt.Sprintf("meshwright-%.8s-", s.Set().StoreID())
+	return fmt.Sprintf("meshwright-%.8s-", s.State().StoreID())
 }
 
 func (s *Store) backupName(at time.Time) string {
@@ -93,12 +93,12 @@ func (s *Store) createBackup(ctx context.Context, schedule BackupSchedule) error
 	if err := os.MkdirAll(schedule.Dir, 0o700); err != nil {
 		return err
 	}
-	set, at := s.Set(), time.Now()
+	st, at := s.State(), time.Now()
 	partial := filepath.Join(schedule.Dir, s.backupPrefix()+string(s.transport.NodeID[:8])+".partial")
 	path := filepath.Join(schedule.Dir, s.backupName(at))
 	var size int64
 	err := atomicfile.Replace(path, partial, 0o600, func(f *os.File) (err error) {
-		size, err = s.writeBackupFile(ctx, f, set)
+		size, err = s.writeBackupFile(ctx, f, st)
 		return err
 	})
 	if err != nil {
@@ -106,7 +106,7 @@ func (s *Store) createBackup(ctx context.Context, schedule BackupSchedule) error
 	}
 	s.metrics.backupTime.Set(float64(at.Unix()))
 	s.metrics.backupBytes.Set(float64(size))
-	s.log.Info("backup made", "file", path, "revision", uint64(set.Revision()), "bytes", size)
+	s.log.Info("backup made", "file", path, "revision", uint64(st.Revision()), "bytes", size)
 	names := s.listBackups(schedule.Dir)
 	for _, old := range names[:max(0, len(names)-schedule.Keep)] {
 		err = errors.Join(err, os.Remove(filepath.Join(schedule.Dir, old)))
@@ -116,8 +116,8 @@ func (s *Store) createBackup(ctx context.Context, schedule BackupSchedule) error
 
 // writeBackupFile writes a backup to a file, verifies the file, and returns
 // its size.
-func (s *Store) writeBackupFile(ctx context.Context, f *os.File, set *state.Set) (size int64, err error) {
-	if err := errors.Join(s.WriteBackup(ctx, f, set), f.Sync()); err != nil {
+func (s *Store) writeBackupFile(ctx context.Context, f *os.File, st *state.State) (size int64, err error) {
+	if err := errors.Join(s.WriteBackup(ctx, f, st), f.Sync()); err != nil {
 		return 0, err
 	}
 	if size, err = f.Seek(0, io.SeekCurrent); err != nil {

@@ -10,17 +10,17 @@ import (
 	"github.com/meshwright/meshwright/raftstore/archive"
 )
 
-// fsmSnapshot is a Set that raft writes to the disk, in the background.
+// fsmSnapshot is a State that raft writes to the disk, in the background.
 type fsmSnapshot struct {
-	set     *state.Set
+	state   *state.State
 	closing context.Context
 	metrics *metrics
 }
 
-// Persist writes the Set. raft closes the sink, or cancels it on an error.
+// Persist writes the State. raft closes the sink, or cancels it on an error.
 func (s *fsmSnapshot) Persist(sink raft.SnapshotSink) error {
 	start := time.Now()
-	n, err := archive.WriteSet(s.closing, sink, s.set)
+	n, err := archive.WriteState(s.closing, sink, s.state)
 	if err != nil {
 		return err
 	}

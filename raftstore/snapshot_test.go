@@ -97,13 +97,13 @@ func TestDamagedSnapshot(t *testing.T) {
 	snapshotAfter("a")
 	snapshotAfter("b")
 	mustPropose(t, s, cluster("c"))
-	want := records(t, s.Set())
+	want := records(t, s.State())
 	mustClose(t, s)
 	end := damageNewestSnapshot(t, c.Dir)
 
 	// The log reaches back to the older snapshot: nothing is lost.
 	s = mustBeReady(t, c)
-	if diff := cmp.Diff(want, records(t, s.Set())); diff != "" {
+	if diff := cmp.Diff(want, records(t, s.State())); diff != "" {
 		t.Errorf("set from the older snapshot (-want +got):\n%s", diff)
 	}
 	if txs, ok := s.Since(5); !ok || len(txs) != 6 {

@@ -35,7 +35,7 @@ func (s *Store) status() nodeStatus {
 	leader, _ := s.raft.LeaderWithID()
 	status := nodeStatus{
 		ID: s.transport.NodeID, Address: s.transport.Address, Store: s.transport.StoreID(), Joined: s.hasJoined(), Leader: leader,
-		Revision: s.Set().Revision(), LastIndex: s.raft.LastIndex(), Format: s.config.newestFormat, Time: s.clock.localTime(time.Now()),
+		Revision: s.State().Revision(), LastIndex: s.raft.LastIndex(), Format: s.config.newestFormat, Time: s.clock.localTime(time.Now()),
 		DiskFull: s.logs.Reserve.IsFull(), WaitsForBootstrap: s.waitsForBootstrap(), Replace: s.config.Replace, Digest: s.digest.Load(),
 	}
 	if err := s.Available(); err != nil {

@@ -181,7 +181,7 @@ func (s *Store) listen() (storeID string, err error) {
 	s.isMember.Store(isMember)
 	s.transport, err = transport.Listen(transport.Config{
 		NodeID: nodeID, StoreID: storeID, ListenAddr: s.config.Addr, AdvertiseAddr: s.config.Advertise,
-		TLS: s.config.TLS, Refusal: s.config.StayAlone, Network: s.config.Network, Logger: s.log,
+		TLS: s.config.TLS, Rejection: s.config.StayAlone, Network: s.config.Network, Logger: s.log,
 	})
 	if err != nil {
 		return "", err
@@ -207,17 +207,17 @@ func (s *Store) sleep(ctx context.Context, pause time.Duration) bool {
 	return false
 }
 
-// Set returns the current Set. It never blocks. Don't show it to anybody before the
-// store is ready: until then it is older than the Set from before the restart.
-func (s *Store) Set() *state.Set { return s.fsm.view.Load().set }
+// State returns the current State. It never blocks. Don't show it to anybody before the
+// store is ready: until then it is older than the State from before the restart.
+func (s *Store) State() *state.State { return s.fsm.view.Load().state }
 
-// Changed returns a channel that is closed when another Set replaces the current one.
-// Take the channel first, then read the Set, then wait.
+// Changed returns a channel that is closed when another State replaces the current one.
+// Take the channel first, then read the State, then wait.
 func (s *Store) Changed() <-chan struct{} { return s.fsm.view.Load().changed }
 
-// Since returns all transactions after a revision, oldest first, up to at least the Set
+// Since returns all transactions after a revision, oldest first, up to at least the State
 // that was read before the call. ok is false when the store no longer has them all:
-// compare whole Sets then. The slice is shared: do not change it.
+// compare whole States then. The slice is shared: do not change it.
 func (s *Store) Since(rev intent.Revision) (transactions []state.Transaction, ok bool) {
 	return s.fsm.view.Load().recent.since(rev)
 }

@@ -29,7 +29,7 @@ func TestProposeAndRestartFromLog(t *testing.T) {
 		if got, want := r.Revision, intent.Revision(i+1); got != want {
 			t.Fatalf("revision %d, want %d", got, want)
 		}
-		if o := s.Set().Get(clusterPath(fmt.Sprintf("c%02d", i))); o != r.Objects[0] {
+		if o := s.State().Get(clusterPath(fmt.Sprintf("c%02d", i))); o != r.Objects[0] {
 			t.Fatalf("after Propose the set shows %v, want the result's object %v", o, r.Objects[0])
 		}
 	}
@@ -96,7 +96,7 @@ func TestCloseUnderLoad(t *testing.T) {
 	wg.Wait()
 	s = mustBeReady(t, c)
 	slices.Sort(kept)
-	if diff := cmp.Diff(kept, names(s.Set())); diff != "" {
+	if diff := cmp.Diff(kept, names(s.State())); diff != "" {
 		t.Errorf("acknowledged, and in the set after a restart (-want +got):\n%s", diff)
 	}
 }
@@ -105,17 +105,17 @@ func TestSettings(t *testing.T) {
 	c := testConfig(t.TempDir())
 	c.Settings.HostSuffix = "mesh.example"
 	s := mustBeReady(t, c)
-	if diff := cmp.Diff("mesh.example", s.Set().Settings().HostSuffix); diff != "" {
+	if diff := cmp.Diff("mesh.example", s.State().Settings().HostSuffix); diff != "" {
 		t.Errorf("suffix (-want +got):\n%s", diff)
 	}
-	if s.Set().Revision() != 1 {
-		t.Errorf("revision %d, want 1: settings are a transaction", s.Set().Revision())
+	if s.State().Revision() != 1 {
+		t.Errorf("revision %d, want 1: settings are a transaction", s.State().Revision())
 	}
 	mustClose(t, s)
 
 	s = mustBeReady(t, c)
-	if s.Set().Revision() != 1 {
-		t.Errorf("revision %d after a restart with the same settings, want 1", s.Set().Revision())
+	if s.State().Revision() != 1 {
+		t.Errorf("revision %d after a restart with the same settings, want 1", s.State().Revision())
 	}
 	useSuffix(t, s)
 	mustClose(t, s)
@@ -134,7 +134,7 @@ func TestSettings(t *testing.T) {
 	}
 }
 
-// useSuffix makes an inbound whose global name relies on the host suffix.
+// useSuffix makes a service whose global name relies on the host suffix.
 func useSuffix(t *testing.T, s *Store) {
 	t.Helper()
 	group := intent.Path("/v2/projects/p/composite-apps/a/v1/deployment-intent-groups/g")
@@ -146,7 +146,7 @@ func useSuffix(t *testing.T, s *Store) {
 	mustPropose(t, s, rules.Command{Kind: rules.Transact, At: time.Now().UTC(), Ops: []intent.Op{
 		op(group, &intent.GroupSpec{Namespace: "shop"}),
 		op(group+"/traffic-group-intents/t", &intent.TrafficGroupSpec{}),
-		op(group+"/traffic-group-intents/t/inbound-intents/i", &intent.InboundSpec{App: "web", ServiceName: "web"}),
+		op(group+"/traffic-group-intents/t/inbound-intents/i", &intent.ServiceSpec{App: "web", ServiceName: "web"}),
 	}})
 }
 
@@ -197,12 +197,12 @@ func TestCloseWaitsForGoroutines(t *testing.T) {
 func TestStoreID(t *testing.T) {
 	c := testConfig(t.TempDir())
 	s := mustBeReady(t, c)
-	id := s.Set().StoreID()
+	id := s.State().StoreID()
 	if len(id) != 32 {
 		t.Errorf("store id %q, want 32 digits", id)
 	}
 	mustClose(t, s)
-	if again := mustBeReady(t, c).Set().StoreID(); again != id {
+	if again := mustBeReady(t, c).State().StoreID(); again != id {
 		t.Errorf("store id %q after a restart, want %q", again, id)
 	}
 }
@@ -233,7 +233,7 @@ func TestFailedWriteFailsNode(t *testing.T) {
 	mustClose(t, s)
 
 	s = mustBeReady(t, c)
-	if s.Set().Get(clusterPath("a")) == nil {
+	if s.State().Get(clusterPath("a")) == nil {
 		t.Error("an acknowledged write is gone")
 	}
 }
@@ -265,7 +265,7 @@ func TestStalledWriteFailsNode(t *testing.T) {
 	mustClose(t, s)
 	c.disk.wrapLog = testConfig("").disk.wrapLog
 	s = mustBeReady(t, c)
-	if s.Set().Get(clusterPath("a")) == nil {
+	if s.State().Get(clusterPath("a")) == nil {
 		t.Error("an acknowledged write is gone")
 	}
 }

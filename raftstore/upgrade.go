@@ -13,7 +13,7 @@ func (s *Store) upgradeFormats(ctx context.Context) {
 	for {
 		if s.Ready() == nil && s.IsLeader() {
 			if err := s.upgradeFormat(ctx); err != nil && ctx.Err() == nil && s.limiter.Allow(messageKey(err)) {
-				s.log.Warn("the store's format can't be upgraded yet", "format", int(s.Set().Format()), "error", err)
+				s.log.Warn("the store's format can't be upgraded yet", "format", int(s.State().Format()), "error", err)
 			}
 		}
 		if !s.sleep(ctx, membershipInterval) {
@@ -25,7 +25,7 @@ func (s *Store) upgradeFormats(ctx context.Context) {
 // upgradeFormat upgrades the store to the newest format that every member can read. It
 // fails when a member can't be asked.
 func (s *Store) upgradeFormat(ctx context.Context) error {
-	if s.Set().Format() >= s.config.newestFormat {
+	if s.State().Format() >= s.config.newestFormat {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, membershipTimeout)
@@ -44,7 +44,7 @@ func (s *Store) upgradeFormat(ctx context.Context) error {
 		}
 		format = min(format, status.Format)
 	}
-	if format <= s.Set().Format() {
+	if format <= s.State().Format() {
 		return nil
 	}
 	_, err = s.submitOutcome(ctx, &state.Outcome{Format: format})

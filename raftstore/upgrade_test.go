@@ -70,7 +70,7 @@ func TestRollingUpgrade(t *testing.T) {
 			t.Fatalf("%d nodes are upgraded, and %d entries are of the format that the last one does not know", i+1, n)
 		}
 	}
-	wait.True(t, "the store is at the next format", func() bool { return nodes[2].Set().Format() == nextFormat })
+	wait.True(t, "the store is at the next format", func() bool { return nodes[2].State().Format() == nextFormat })
 	mustPropose(t, nodes[0], cluster("later"))
 	for _, s := range nodes {
 		mustCatchUp(t, s)
@@ -86,7 +86,7 @@ func TestRollingUpgrade(t *testing.T) {
 	}
 }
 
-// TestReleases opens a data directory of each format, and compares the records of its Set: as
+// TestReleases opens a data directory of each format, and compares the records of its State: as
 // its snapshot has them, and as its whole log gives them.
 // testdata/releases/FORMAT has both; neither changes once the format is released.
 func TestReleases(t *testing.T) {
@@ -114,7 +114,7 @@ func openRelease(t *testing.T, dir string, hasSnapshot bool) {
 		}
 	}
 	s := mustBeReady(t, c)
-	want, got := strings.Split(strings.TrimSuffix(text, "\n"), "\n"), records(t, s.Set())
+	want, got := strings.Split(strings.TrimSuffix(text, "\n"), "\n"), records(t, s.State())
 
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("records (-want +got):\n%s", diff)
@@ -139,11 +139,11 @@ func writeRelease(t *testing.T, dir string) {
 		mustPropose(t, s, command)
 	}
 	for _, kind := range intent.AllKinds {
-		if s.Set().Len(kind) == 0 {
+		if s.State().Len(kind) == 0 {
 			t.Fatalf("the store has no %s: add one to testdata/fleet.yaml", kind.Noun())
 		}
 	}
-	text := strings.Join(records(t, s.Set()), "\n") + "\n"
+	text := strings.Join(records(t, s.State()), "\n") + "\n"
 	mustClose(t, s)
 	testfile.Remove(t, filepath.Join(c.Dir, logstore.ReserveName))
 	if err := os.CopyFS(filepath.Join(dir, "data"), os.DirFS(c.Dir)); err != nil {
@@ -155,7 +155,7 @@ func writeRelease(t *testing.T, dir string) {
 }
 
 // fleet returns testdata/fleet.yaml as commands, a second apart, and one command of each
-// other kind. Add new kinds here if they leave something in the Set.
+// other kind. Add new kinds here if they leave something in the State.
 func fleet(t *testing.T) []rules.Command {
 	t.Helper()
 	text := []byte(testfile.Read(t, "testdata/fleet.yaml"))

@@ -50,7 +50,7 @@ func TestACKAndNACK(t *testing.T) {
 		mark.At = time.Time{}
 	}
 	at.Rejected.At = time.Time{}
-	revision := m.Set().Revision()
+	revision := m.State().Revision()
 	diff(t, "status", response.TypeStatus{
 		Type:         "networking.istio.io/VirtualService",
 		Sent:         &response.VersionAt{Version: second.VersionInfo, Revision: revision},
@@ -62,7 +62,7 @@ func TestACKAndNACK(t *testing.T) {
 	c.Ack(c.Next())
 	wait.True(t, "the third version is acknowledged", func() bool {
 		types := h.tracker.Status(clusterPath("a")).Types
-		return types[0].Rejected == nil && types[0].Acknowledged.Revision == m.Set().Revision()
+		return types[0].Rejected == nil && types[0].Acknowledged.Revision == m.State().Revision()
 	})
 	for answer, want := range map[string]float64{"ack": 2, "nack": 1, "stale": 3} {
 		if got := h.metric(t, "acks_total", answer); got != want {

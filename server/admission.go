@@ -128,7 +128,7 @@ func (s *Server) waitUntilCurrent(ctx context.Context) error {
 			return errNodeBehind
 		}
 	}
-	return s.waitForRevision(ctx, s.config.Store.Set().Revision())
+	return s.waitForRevision(ctx, s.config.Store.State().Revision())
 }
 
 // waitForRevision waits until the snapshots are built from a revision or a later

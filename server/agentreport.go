@@ -66,7 +66,7 @@ func (s *Server) recordReport(cluster intent.Path, in *agentpb.ReportRequest) (o
 		}
 	}
 	revision := intent.Revision(in.Revision)
-	if in.Timeline != "" && !s.config.Store.Set().Timeline().Includes(timeline.Point{Timeline: in.Timeline, Revision: revision}) {
+	if in.Timeline != "" && !s.config.Store.State().Timeline().Includes(timeline.Point{Timeline: in.Timeline, Revision: revision}) {
 		revision = 0 // the number means something else in this store
 	}
 	if !s.recordInstallation(cluster, in, revision) {
@@ -76,7 +76,7 @@ func (s *Server) recordReport(cluster intent.Path, in *agentpb.ReportRequest) (o
 	tracker.RecordFacts(cluster, in.FactsDigest, facts)
 	out = &agentpb.ReportResponse{}
 	if in.WorkloadsDigest != "" {
-		workloads, err := json.Marshal(doctor.Workloads(s.config.Store.Set(), cluster))
+		workloads, err := json.Marshal(doctor.Workloads(s.config.Store.State(), cluster))
 		if err != nil {
 			return nil, status.Errorf(codes.Internal, "encode the workloads: %v", err)
 		}

@@ -118,7 +118,7 @@ func (s *agentStream) handleRequest(r request) error {
 		return status.Error(codes.Aborted, "the agent follows a successor of this hub's store")
 	}
 	if r.errorDetail != nil {
-		s.handleRefusal(r.errorDetail.GetMessage())
+		s.handleRejection(r.errorDetail.GetMessage())
 		return nil
 	}
 	s.server.metrics.acks.WithLabelValues("checkpoint", "ack").Inc()
@@ -136,9 +136,9 @@ func (s *agentStream) handleRequest(r request) error {
 	return nil
 }
 
-// handleRefusal records that the agent keeps its configuration. It gets the same update again only
+// handleRejection records that the agent keeps its configuration. It gets the same update again only
 // after an operator has changed the terms.
-func (s *agentStream) handleRefusal(message string) {
+func (s *agentStream) handleRejection(message string) {
 	s.server.metrics.acks.WithLabelValues("checkpoint", "nack").Inc()
 	for name, version := range s.changedXDSTypes(s.acked, s.sent) {
 		s.connection.Rejected(name, version, message)

@@ -21,7 +21,7 @@ const errUntrustedCertificate access.CredentialError = "the client certificate h
 func (s *Server) tlsConfigForClient(hello *tls.ClientHelloInfo) (*tls.Config, error) {
 	c := s.certificateFiles.CurrentConfig().Clone()
 	c.ClientAuth, c.ClientCAs = tls.RequestClientCert, nil
-	if certificate := s.agentAuthority().HubCertificate(hello.SupportedProtos); certificate != nil {
+	if certificate := s.agentCA().HubCertificate(hello.SupportedProtos); certificate != nil {
 		c.Certificates, c.MinVersion = []tls.Certificate{*certificate}, tls.VersionTLS13
 	}
 	return c, nil
@@ -48,7 +48,7 @@ func (s *Server) authenticate(ctx context.Context, connection *tls.ConnectionSta
 // client's certificate. It returns neither if the server trusts no authority at all: the
 // client is then like one without a certificate.
 func (s *Server) verifyCertificate(certificates []*x509.Certificate) (*access.Identity, [][]*x509.Certificate, error) {
-	authority, others := s.agentAuthority(), s.certificateFiles.CurrentConfig().ClientCAs
+	authority, others := s.agentCA(), s.certificateFiles.CurrentConfig().ClientCAs
 	if authority == nil && others == nil {
 		return nil, nil, nil
 	}
@@ -69,11 +69,11 @@ func (s *Server) verifyCertificate(certificates []*x509.Certificate) (*access.Id
 	return nil, chains, nil
 }
 
-func (s *Server) agentAuthority() *access.Authority {
-	if s.config.AgentAuthority == nil {
+func (s *Server) agentCA() *access.CA {
+	if s.config.AgentCA == nil {
 		return nil
 	}
-	return s.config.AgentAuthority()
+	return s.config.AgentCA()
 }
 
 // agentRecheckDelay is the time after which streams are checked again when agents have
@@ -85,7 +85,7 @@ const agentRecheckDelay = 200 * time.Millisecond
 type agentWatch struct {
 	store   Store
 	changed <-chan struct{} // closed when the store changes
-	set     *state.Set      // that was looked at last
+	state   *state.State    // that was looked at last
 }
 
 func newAgentWatch(store Store) *agentWatch {
@@ -97,8 +97,8 @@ func newAgentWatch(store Store) *agentWatch {
 // next looks at the store again. It reports whether agents are concerned by the changes
 // since the last time.
 func (w *agentWatch) next() bool {
-	last := w.set
-	w.changed = w.store.Changed() // before Set, so that no change is missed
-	w.set = w.store.Set()
-	return last != nil && !last.HasSameAgents(w.set)
+	last := w.state
+	w.changed = w.store.Changed() // before State, so that no change is missed
+	w.state = w.store.State()
+	return last != nil && !last.HasSameAgents(w.state)
 }

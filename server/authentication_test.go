@@ -26,18 +26,18 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/xdstest"
 )
 
-// agentAuthority is the authority for agents of a test's store.
-type agentAuthority struct {
-	*access.Authority
+// agentCA is the authority for agents of a test's store.
+type agentCA struct {
+	*access.CA
 	t *testing.T
 }
 
-func newAgentAuthority(t *testing.T) agentAuthority {
-	return agentAuthority{accesstest.NewAgentAuthority(t, time.Now()), t}
+func newAgentCA(t *testing.T) agentCA {
+	return agentCA{accesstest.NewAgentCA(t, time.Now()), t}
 }
 
 // certificate returns the certificate of an agent, with its key.
-func (a agentAuthority) certificate(cluster string, issuedAt time.Time) tls.Certificate {
+func (a agentCA) certificate(cluster string, issuedAt time.Time) tls.Certificate {
 	a.t.Helper()
 	key := accesstest.NewKey(a.t)
 	certificate, err := a.IssueEdgeCertificate(cluster, key.Public(), issuedAt)
@@ -48,16 +48,16 @@ func (a agentAuthority) certificate(cluster string, issuedAt time.Time) tls.Cert
 }
 
 // op stores the authority.
-func (a agentAuthority) op() intent.Op {
+func (a agentCA) op() intent.Op {
 	a.t.Helper()
-	return fleettest.PutOp(a.t, intent.AgentAuthorityPath, accesstest.SpecOf(a.t, a.Authority))
+	return fleettest.PutOp(a.t, intent.AgentCAPath, accesstest.SpecOf(a.t, a.CA))
 }
 
 // trustAgents makes a server use the agent authority of its store.
 func trustAgents(c *Config) {
-	store, authorities := c.Store, &access.AuthorityCache{}
-	c.AgentAuthority = func() *access.Authority {
-		authority, _ := authorities.Authority(store.Set()) // it is valid
+	store, authorities := c.Store, &access.CACache{}
+	c.AgentCA = func() *access.CA {
+		authority, _ := authorities.CA(store.State()) // it is valid
 		return authority
 	}
 }
@@ -72,8 +72,8 @@ func TestAgentCertificates(t *testing.T) {
 			t.Fatal(err)
 		}
 	})
-	agents, now := newAgentAuthority(t), time.Now()
-	agent, foreign := agents.certificate("edge/a", now), accesstest.NewAuthority(t).EdgeCertificate("edge/a")
+	agents, now := newAgentCA(t), time.Now()
+	agent, foreign := agents.certificate("edge/a", now), accesstest.NewCA(t).EdgeCertificate("edge/a")
 	check := func(what, want string, pairs ...tls.Certificate) {
 		t.Helper()
 		diff(t, what, [2]string{want, want}, firstRoutes(t.Context(), t, g.over("b.example", pairs...)))
@@ -88,7 +88,7 @@ func TestAgentCertificates(t *testing.T) {
 	check("the certificate of another authority", unauthenticated, foreign)
 	check("an expired certificate", unauthenticated, agents.certificate("edge/a", now.Add(-91*24*time.Hour)))
 	check("a certificate for an unknown cluster", unauthenticated, agents.certificate("edge/new", now))
-	g.store.apply(t, newAgentAuthority(t).op())
+	g.store.apply(t, newAgentCA(t).op())
 	check("the certificate of the old authority", unauthenticated, agent)
 }
 
@@ -96,7 +96,7 @@ func TestAgentCertificates(t *testing.T) {
 // for the next regular check, and those of others go on.
 func TestStreamEndsWithRevocation(t *testing.T) {
 	g := startSecureServer(t, trustAgents, func(c *Config) { c.RecheckInterval = time.Hour })
-	agents, now := newAgentAuthority(t), time.Now().Truncate(time.Second)
+	agents, now := newAgentCA(t), time.Now().Truncate(time.Second)
 	g.store.apply(t, agents.op())
 	open := func(pair tls.Certificate, want string) *xdstest.Istiod {
 		t.Helper()
@@ -107,7 +107,7 @@ func TestStreamEndsWithRevocation(t *testing.T) {
 	}
 	agent, other := open(agents.certificate("edge/a", now), "shop/ra"), open(agents.certificate("edge/b", now), "shop/rb")
 	operators := open(g.authority.EdgeCertificate("edge/a"), "shop/ra")
-	g.store.apply(t, g.store.Set().PutAgent(clusterPath("a"), intent.AgentSpec{CertificatesValidFrom: now.Add(time.Second)}))
+	g.store.apply(t, g.store.State().PutAgent(clusterPath("a"), intent.AgentSpec{CertificatesValidFrom: now.Add(time.Second)}))
 	for what, c := range map[string]*xdstest.Istiod{"the agent": agent, "an edge with a certificate of another authority": operators} {
 		if got := c.End(); got != codes.Unauthenticated {
 			t.Errorf("the stream of %s ended with %v, want Unauthenticated", what, got)
@@ -121,13 +121,13 @@ func TestStreamEndsWithRevocation(t *testing.T) {
 // the route ra, and cluster b has rb.
 type secureServer struct {
 	*testServer
-	authority *accesstest.Authority
+	authority *accesstest.CA
 	issuer    *accesstest.Issuer
 }
 
 func startSecureServer(t *testing.T, change ...func(*Config)) secureServer {
 	t.Helper()
-	g := secureServer{authority: accesstest.NewAuthority(t), issuer: accesstest.NewIssuer(t)}
+	g := secureServer{authority: accesstest.NewCA(t), issuer: accesstest.NewIssuer(t)}
 	m := newStore(t)
 	m.apply(t, route(t, "ra", "one", "a"), route(t, "rb", "one", "b"))
 	g.testServer = startServer(t, m, append([]func(*Config){func(c *Config) {
@@ -214,7 +214,7 @@ func TestCredentialDecidesCluster(t *testing.T) {
 		return metadata.AppendToOutgoingContext(t.Context(), "authorization", "Bearer "+g.issuer.Token(user))
 	}
 	alice := g.authority.ClientCertificate(&x509.Certificate{Subject: pkix.Name{CommonName: "alice"}})
-	foreign := accesstest.NewAuthority(t).EdgeCertificate("edge/a")
+	foreign := accesstest.NewCA(t).EdgeCertificate("edge/a")
 	plaintext := func(t *testing.T) discovery.AggregatedDiscoveryServiceClient {
 		return g.dial(t, "a.example")
 	}
@@ -249,7 +249,7 @@ func TestCredentialDecidesCluster(t *testing.T) {
 // without a restart.
 func TestClientCAReload(t *testing.T) {
 	g := startSecureServer(t)
-	next := accesstest.NewAuthority(t)
+	next := accesstest.NewCA(t)
 	old, renewed := g.over("a.example", g.authority.EdgeCertificate("edge/a")), g.over("a.example", next.EdgeCertificate("edge/a"))
 	served, refused := [2]string{"shop/ra", "shop/ra"}, [2]string{codes.Unauthenticated.String(), codes.Unauthenticated.String()}
 	diff(t, "the old one's", served, firstRoutes(t.Context(), t, old))

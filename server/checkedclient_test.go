@@ -111,7 +111,7 @@ func (c *checkedClient) receive() {
 	if c.delta {
 		r := c.deltaClient.Next()
 		// A response is not sent again, and a new Sidecar waits for the hosts. So no change
-		// would follow the refusal to have no Sidecar, which no real client has a reason for.
+		// would follow the rejection to have no Sidecar, which no real client has a reason for.
 		canRefuse := r.TypeUrl != sidecars || len(r.Resources) > 0
 		if c.sendsNACKs && c.random.IntN(4) == 0 && canRefuse {
 			c.log = append(c.log, "refuse "+r.TypeUrl)

@@ -80,7 +80,7 @@ func (s *Server) resolveCluster(c client) (intent.Path, error) {
 		if !known {
 			return "", errUnknownCluster
 		}
-		if s.config.Store.Set().IsQuarantined(cluster) {
+		if s.config.Store.State().IsQuarantined(cluster) {
 			return "", errQuarantined
 		}
 		if err := s.checkUnauthenticated(cluster); err != nil {
@@ -91,19 +91,19 @@ func (s *Server) resolveCluster(c client) (intent.Path, error) {
 	if !time.Now().Before(c.identity.ExpiresAt) {
 		return "", errCredentialExpired
 	}
-	set := s.config.Store.Set()
-	if c.identity.IsRevoked(set, s.agentAuthority()) {
+	st := s.config.Store.State()
+	if c.identity.IsRevoked(st, s.agentCA()) {
 		return "", errRevoked
 	}
 	if own := c.identity.EdgeCluster(); c.isAgent && own != "" {
 		cluster = own
-	} else if edges := c.identity.EdgeClusters(set); len(edges) == 1 {
+	} else if edges := c.identity.EdgeClusters(st); len(edges) == 1 {
 		cluster = intent.ParseClusterName(edges[0])
 	}
-	if !c.identity.IsEdge(set, cluster) {
+	if !c.identity.IsEdge(st, cluster) {
 		return "", errNotAnEdge
 	}
-	if set.Get(cluster) == nil {
+	if st.Get(cluster) == nil {
 		return "", errUnknownCluster
 	}
 	return cluster, nil

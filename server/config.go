@@ -39,11 +39,11 @@ type SnapshotCache interface {
 
 // Store provides the current intents. The Raft store implements it.
 type Store interface {
-	// Set returns the current Set.
-	Set() *state.Set
-	// Changed returns a channel that is closed when the Set changes.
+	// State returns the current State.
+	State() *state.State
+	// Changed returns a channel that is closed when the State changes.
 	Changed() <-chan struct{}
-	// WaitCurrent returns once the Set has everything that was committed before the
+	// WaitCurrent returns once the State has everything that was committed before the
 	// call. An edge may have got that from another node already.
 	WaitCurrent(context.Context) error
 }
@@ -63,9 +63,9 @@ type Config struct {
 	// Degraded returns an error when the node has lost the others. Agents that have all that
 	// this node has then go on with another one. Nil: it never does.
 	Degraded func() error
-	// AgentAuthority returns the authority that issues the client certificates of agents, or
+	// AgentCA returns the authority that issues the client certificates of agents, or
 	// nil if there is none now. The Store says which certificates are revoked.
-	AgentAuthority func() *access.Authority
+	AgentCA func() *access.CA
 	// RegisterServices adds more gRPC services to the TLS listener. Only authenticated agents
 	// may call them, except for the service Enrollment.
 	RegisterServices func(grpc.ServiceRegistrar)

@@ -108,19 +108,19 @@ func (l *limitListener) Accept() (net.Conn, error) {
 			return nil, err
 		}
 		conn := &limitConn{Conn: accepted, listener: l}
-		surplus := l.add(conn)
-		if surplus != nil {
+		extraneous := l.add(conn)
+		if extraneous != nil {
 			l.onRefuse()
-			surplus.abort()
+			extraneous.abort()
 		}
-		if surplus != conn {
+		if extraneous != conn {
 			return conn, nil
 		}
 	}
 }
 
 // add counts a new connection. It returns the one that must be closed, or nil.
-func (l *limitListener) add(c *limitConn) (surplus *limitConn) {
+func (l *limitListener) add(c *limitConn) (extraneous *limitConn) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	c.idle = l.idle.PushBack(c)

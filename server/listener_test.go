@@ -23,7 +23,7 @@ import (
 // pool that trusts the certificate.
 func writeCertificate(t *testing.T, dir, subject string) *x509.CertPool {
 	t.Helper()
-	authority := accesstest.NewAuthority(t)
+	authority := accesstest.NewCA(t)
 	cert, key := authority.ServerFiles(subject, "*.example")
 	testfile.Write(t, filepath.Join(dir, "cert.pem"), testfile.Read(t, cert))
 	testfile.Write(t, filepath.Join(dir, "key.pem"), testfile.Read(t, key))

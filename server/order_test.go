@@ -288,7 +288,7 @@ func TestCallerWithSidecarFollowsMovedService(t *testing.T) {
 	}
 	m.apply(t, group("g", "shop", "server", "a"), group("front", "front", "web", "a"), fleettest.PutOp(t, trafficGroup, &intent.TrafficGroupSpec{}))
 	in := trafficGroup + "/inbound-intents/srv"
-	m.apply(t, fleettest.PutOp(t, in, &intent.InboundSpec{App: "server", AppLabel: "app=srv", ServiceName: "srv", Port: 80, Protocol: "HTTP", TargetPort: 8000}),
+	m.apply(t, fleettest.PutOp(t, in, &intent.ServiceSpec{App: "server", AppLabel: "app=srv", ServiceName: "srv", Port: 80, Protocol: "HTTP", TargetPort: 8000}),
 		fleettest.PutOp(t, in+"/clients/web", &intent.ClientSpec{App: "web", AppLabel: "app=web", Namespaces: []string{}, CIDRs: []string{}, Group: &intent.GroupRef{Project: "p", CompositeApp: "ca", Version: "v1", Group: "front"}}))
 	h := startServer(t, m, func(c *Config) { c.SubscribeTimeout, c.RemovalDelay = time.Hour, time.Millisecond })
 

@@ -90,9 +90,9 @@ func TestDelta(t *testing.T) {
 	c.expect("third response", resource.VirtualService, []string{"shop/r6"}, nil)
 }
 
-// TestDeltaAfterRefusal checks that the response after a NACK starts from the resources that
+// TestDeltaAfterRejection checks that the response after a NACK starts from the resources that
 // the client acknowledged last.
-func TestDeltaAfterRefusal(t *testing.T) {
+func TestDeltaAfterRejection(t *testing.T) {
 	m := newStore(t)
 	m.apply(t, route(t, "r1", "one", "a"))
 	h := startServer(t, m)

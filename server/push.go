@@ -60,7 +60,7 @@ func (s *Server) currentSnapshot(cluster intent.Path) (snap *snapshot.Snapshot, 
 	}
 	built := cache.Revision() // before the snapshot, which may be newer
 	snap = cache.Snapshot(cluster)
-	switch record := s.config.Store.Set().Get(cluster); { // after the snapshot, which is never newer than the store
+	switch record := s.config.Store.State().Get(cluster); { // after the snapshot, which is never newer than the store
 	case record.IsQuarantined():
 		return nil, nil, errQuarantined
 	case snap != nil && record != nil && record.Revision() > built && snap.Summary().Len() == 0: // it may be from before a release

@@ -86,7 +86,7 @@ func (r *randomIntents) write(ops ...intent.Op) {
 }
 
 func (r *randomIntents) record(ops []intent.Op) {
-	line := fmt.Sprint("revision ", r.store.Set().Revision(), ":")
+	line := fmt.Sprint("revision ", r.store.State().Revision(), ":")
 	for _, op := range ops {
 		r.accepted[op.Path.Kind()]++
 		line += fmt.Sprint("\n  ", op.Method, " ", op.Path)
@@ -124,13 +124,13 @@ func (r *randomIntents) op() []intent.Op {
 	case n < 18:
 		return append(r.put(group, r.groupSpec()), r.put(tg, &intent.TrafficGroupSpec{})...)
 	case n < 38:
-		return r.put(in, r.inbound(group, in))
+		return r.put(in, r.service(group, in))
 	case n < 55:
 		return append(r.put(client, r.client()), r.put(client+"/access-points/ap", r.accessPoint())...)
 	case n < 73:
 		return r.put(rule, r.rule(in))
 	case n < 84:
-		return r.put(out, r.outbound())
+		return r.put(out, r.external())
 	case n < 85:
 		return []intent.Op{fleettest.RemoveOp(group)}
 	case n < 88:
@@ -192,9 +192,9 @@ func (r *randomIntents) groupSpec() *intent.GroupSpec {
 	return spec
 }
 
-func (r *randomIntents) inbound(group, in intent.Path) *intent.InboundSpec {
+func (r *randomIntents) service(group, in intent.Path) *intent.ServiceSpec {
 	service := group.Name() + in.Name()
-	spec := &intent.InboundSpec{
+	spec := &intent.ServiceSpec{
 		App: "server", AppLabel: "app=" + r.one(service, service, service+"x"), ServiceName: r.one(service, service, service+"x", "shared"),
 		Port: pick(r.random, []int{80, 80, 8080}), Protocol: intent.Protocol(r.one("HTTP", "HTTP", "GRPC", "TCP", "TLS")), TargetPort: 8000,
 		Authorization: r.one("clients", "open"),
@@ -281,13 +281,13 @@ func (r *randomIntents) rule(in intent.Path) *intent.RoutingRuleSpec {
 	return spec
 }
 
-func (r *randomIntents) outbound() *intent.OutboundSpec {
-	spec := &intent.OutboundSpec{
+func (r *randomIntents) external() *intent.ExternalServiceSpec {
+	spec := &intent.ExternalServiceSpec{
 		App: r.one("web", "server"), AppLabel: r.one("app=web", "app=server"), ExternalServiceName: r.one("one.example.net", "two.example.net"),
 		Port: pick(r.random, []int{80, 443, 8443}), Protocol: intent.Protocol(r.one("HTTP", "HTTP", "TLS")), EgressGateway: r.odds(50),
 	}
 	if spec.Protocol == "HTTP" && r.odds(60) {
-		spec.TLS = &intent.OutboundTLS{Mode: r.one("SIMPLE", "MUTUAL", "NONE")}
+		spec.TLS = &intent.ExternalServiceTLS{Mode: r.one("SIMPLE", "MUTUAL", "NONE")}
 		if spec.TLS.Mode == "MUTUAL" {
 			spec.TLS.CredentialName = "theirs"
 		}

@@ -61,9 +61,9 @@ func (s *Server) releaseSentState(state *sentState) {
 // expireSentStates deletes the states that are too old, and those of deleted
 // clusters. The caller holds mu.
 func (s *Server) expireSentStates(now time.Time) {
-	set := s.config.Store.Set()
+	st := s.config.Store.State()
 	for key, state := range s.sentStates {
-		if state.streams == 0 && (now.Sub(state.lastEnded) > sentStateTTL || set.Get(key.cluster) == nil) {
+		if state.streams == 0 && (now.Sub(state.lastEnded) > sentStateTTL || st.Get(key.cluster) == nil) {
 			delete(s.sentStates, key)
 		}
 	}

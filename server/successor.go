@@ -3,7 +3,7 @@ package server
 import "time"
 
 // successorTimeout is how long a node remembers that an agent has refused its store as replaced.
-// An agent that reaches no other store repeats its refusal at least once a minute.
+// An agent that reaches no other store repeats its rejection at least once a minute.
 const successorTimeout = 10 * time.Minute
 
 // successorNotice records that an agent has seen a store that replaces a timeline. The notice is
@@ -20,7 +20,7 @@ func (s *Server) HasSuccessor() bool {
 	if notice == nil || time.Since(notice.receivedAt) >= successorTimeout {
 		return false
 	}
-	return notice.replacedTimeline == s.config.Store.Set().Timeline().ID
+	return notice.replacedTimeline == s.config.Store.State().Timeline().ID
 }
 
 // recordSuccessor records that the agent of a session has seen a successor of a timeline.

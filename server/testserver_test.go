@@ -59,8 +59,8 @@ func (m *memoryStore) WaitCurrent(ctx context.Context) error {
 // apply applies a transaction that must be accepted and change something.
 func (m *memoryStore) apply(t testing.TB, ops ...intent.Op) {
 	t.Helper()
-	before := m.Set()
-	if m.MustApply(t, ops...); m.Set() == before {
+	before := m.State()
+	if m.MustApply(t, ops...); m.State() == before {
 		t.Fatal("the transaction changed nothing")
 	}
 }
@@ -156,7 +156,7 @@ func newServer(t testing.TB, m *memoryStore, change ...func(*Config)) *testServe
 	cache.Source, cache.Logger = m, log
 	cache.IdleTimeout = 5 * time.Millisecond
 	h.snapshots = snapshot.New(cache)
-	for cluster := range m.Set().List(intent.KindCluster, "") { // so that an edge finds its snapshot ready
+	for cluster := range m.State().List(intent.KindCluster, "") { // so that an edge finds its snapshot ready
 		h.watches = append(h.watches, h.snapshots.Watch(cluster.Path))
 	}
 	h.tracker = clusters.NewTracker(clusters.TrackerConfig{Store: m})
@@ -194,13 +194,13 @@ func (h *testServer) waitUntilBuilt(t testing.TB) {
 	timeout := time.After(wait.Limit)
 	for {
 		advanced := h.snapshots.Advanced()
-		if h.snapshots.IsComplete() && h.snapshots.Revision() >= h.store.Set().Revision() {
+		if h.snapshots.IsComplete() && h.snapshots.Revision() >= h.store.State().Revision() {
 			return
 		}
 		select {
 		case <-advanced:
 		case <-timeout:
-			t.Fatalf("the snapshots are at revision %d, the store is at %d", h.snapshots.Revision(), h.store.Set().Revision())
+			t.Fatalf("the snapshots are at revision %d, the store is at %d", h.snapshots.Revision(), h.store.State().Revision())
 		}
 	}
 }
@@ -222,7 +222,7 @@ func (h *testServer) clusterSnapshot(cluster string) *snapshot.Snapshot {
 	if snap := h.snapshots.Snapshot(clusterPath(cluster)); snap != nil {
 		return snap
 	}
-	return h.snapshots.Build(h.store.Set(), clusterPath(cluster))
+	return h.snapshots.Build(h.store.State(), clusterPath(cluster))
 }
 
 // dial connects with an authority, which tells the cluster.

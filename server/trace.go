@@ -58,15 +58,15 @@ func (p *pushSpan) response() *sentResponse {
 
 // recordAnswer adds the span of the time that the client took to acknowledge the last
 // response, or to refuse it with a message.
-func (s *subscription) recordAnswer(refusal string) {
+func (s *subscription) recordAnswer(rejection string) {
 	if s.traced == nil {
 		return
 	}
 	_, span := otel.Tracer(tracerName).Start(trace.ContextWithSpanContext(context.Background(), s.traced.push),
 		"acknowledge", trace.WithTimestamp(s.traced.at))
 	span.SetAttributes(attribute.String("meshwright.type", s.typeName()), attribute.String("meshwright.version", s.nonce))
-	if refusal != "" {
-		span.SetStatus(codes.Error, refusal)
+	if rejection != "" {
+		span.SetStatus(codes.Error, rejection)
 	}
 	span.End()
 	s.traced = nil

@@ -19,11 +19,11 @@ var (
 // checkUnauthenticated returns why a cluster is not served to a client without a credential, or nil.
 // Anybody can be such a client, and its answers would count beside those of the cluster's agent.
 func (s *Server) checkUnauthenticated(cluster intent.Path) error {
-	set := s.config.Store.Set()
-	switch record := set.Get(cluster); {
+	st := s.config.Store.State()
+	switch record := st.Get(cluster); {
 	case record == nil:
 		return errUnknownCluster
-	case set.HasJoinedAgent(cluster):
+	case st.HasJoinedAgent(cluster):
 		return errBesideAgent
 	case s.config.RequireCredentials && !record.Spec.(*intent.ClusterSpec).AllowUnauthenticated:
 		return errNotAllowed

@@ -32,7 +32,7 @@ func openCluster(t *testing.T, name string) intent.Op {
 // putToken stores a join token of a cluster, which is unused if usedBy is "".
 func (h *testServer) putToken(t *testing.T, cluster, usedBy string) {
 	t.Helper()
-	h.store.apply(t, h.store.Set().PutAgent(clusterPath(cluster), intent.AgentSpec{JoinTokens: []intent.JoinToken{{Hash: "hash", UsedBy: usedBy}}}))
+	h.store.apply(t, h.store.State().PutAgent(clusterPath(cluster), intent.AgentSpec{JoinTokens: []intent.JoinToken{{Hash: "hash", UsedBy: usedBy}}}))
 }
 
 // served opens a stream over TLS, and waits for its first response.
@@ -78,7 +78,7 @@ func TestNoUnauthenticatedBesideAgent(t *testing.T) {
 }
 
 // TestStrangerLearnsNoClusters checks that a client without a credential waits, and then gets the same
-// refusal, for a cluster that needs a credential, one that has an agent, one in quarantine, and one that does not exist.
+// rejection, for a cluster that needs a credential, one that has an agent, one in quarantine, and one that does not exist.
 func TestStrangerLearnsNoClusters(t *testing.T) {
 	patient := startSecureServer(t, func(c *Config) { c.AdmissionTimeout = time.Hour })
 	g := startSecureServer(t)
@@ -186,7 +186,7 @@ func TestThiefCannotStayByNotReading(t *testing.T) {
 		t.Fatal(err)
 	}
 	wait.True(t, "the server is blocked", func() bool { return goroutinesIn("(*writeQuota).get") > 0 })
-	g.store.apply(t, g.store.Set().PutAgent(clusterPath("a"), intent.AgentSpec{CertificatesValidFrom: time.Now().Add(time.Hour)}))
+	g.store.apply(t, g.store.State().PutAgent(clusterPath("a"), intent.AgentSpec{CertificatesValidFrom: time.Now().Add(time.Hour)}))
 	wait.True(t, "the stream is gone", func() bool { return g.tracker.Status(clusterPath("a")).Connectivity != response.Connected })
 }
 

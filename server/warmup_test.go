@@ -113,7 +113,7 @@ func TestReconnectInSteps(t *testing.T) {
 			h := startServer(t, m, delays)
 			first := newManualStream(t, h, virtualServices, destinationRules, serviceEntries)
 			routes := first.subs[virtualServices]
-			stored := intent.ClusterStatus{Cluster: clusterPath("a"), Types: map[string]intent.Acknowledgment{routes.typeName(): {Version: routes.nonce, Revision: m.Set().Revision()}}}
+			stored := intent.ClusterStatus{Cluster: clusterPath("a"), Types: map[string]intent.Acknowledgment{routes.typeName(): {Version: routes.nonce, Revision: m.State().Revision()}}}
 			moveTo("v2")
 			if isRestarted {
 				if err := m.Run(rules.Command{Kind: rules.Acknowledge, Acknowledgments: []intent.ClusterStatus{stored}}); err != nil {

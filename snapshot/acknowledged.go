@@ -20,8 +20,8 @@ type earlierBuilder struct {
 // AcknowledgedSnapshot returns the snapshot that the cluster of a current one has acknowledged last, as far as
 // the store knows. It returns nil if that has the same routes, or if it is unknown or too old.
 func (c *Cache) AcknowledgedSnapshot(current *Snapshot) *Snapshot {
-	set := c.config.Source.Set()
-	acknowledged := set.ClusterStatus(current.Cluster).Types
+	st := c.config.Source.State()
+	acknowledged := st.ClusterStatus(current.Cluster).Types
 	routes, isKnown := acknowledged[resource.Types[resource.VirtualService].GroupKind()]
 	if !isKnown || routes.Version == current.XDSResources(resource.VirtualService).Version() {
 		return nil
@@ -30,15 +30,15 @@ func (c *Cache) AcknowledgedSnapshot(current *Snapshot) *Snapshot {
 	for _, t := range resource.XDSTypes {
 		revision = max(revision, acknowledged[t.GroupKind()].Revision)
 	}
-	if revision >= set.Revision() || set.Revision()-revision > maxRevisionsBack {
+	if revision >= st.Revision() || st.Revision()-revision > maxRevisionsBack {
 		return nil
 	}
-	if since, _ := set.ExactSince(current.Cluster); revision < since {
+	if since, _ := st.ExactSince(current.Cluster); revision < since {
 		return nil
 	}
 	c.earlier.mu.Lock()
 	if c.earlier.build == nil || c.earlier.revision != revision {
-		earlier, _ := set.AsOf(revision)
+		earlier, _ := st.AsOf(revision)
 		c.earlier.revision, c.earlier.build = revision, c.Builder(earlier, "")
 	}
 	build := c.earlier.build

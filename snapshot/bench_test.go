@@ -18,7 +18,7 @@ func BenchmarkOneChange(b *testing.B) {
 			clusters := max(2, intents/20)
 			m := largeFleet(b, intents, clusters)
 			cache := newBuiltCache(m)
-			ap := fleettest.InboundPath(0, 0) + "/clients/c/access-points/ap"
+			ap := fleettest.ServicePath(0, 0) + "/clients/c/access-points/ap"
 			before := counters(b, cache.metrics)["meshwright_snapshot_clusters_changed_total"]
 			b.ReportAllocs()
 			b.ResetTimer()
@@ -26,7 +26,7 @@ func BenchmarkOneChange(b *testing.B) {
 				b.StopTimer()
 				m.MustApply(b, fleettest.PutOp(b, ap, fleettest.AccessPointSpec([]string{"POST", "GET"}[i%2])))
 				b.StartTimer()
-				cache.buildAll(m.Set())
+				cache.buildAll(m.State())
 			}
 			rebuilt := counters(b, cache.metrics)["meshwright_snapshot_clusters_changed_total"] - before
 			b.ReportMetric(rebuilt/float64(b.N), "clusters/op")
@@ -44,14 +44,14 @@ func BenchmarkRestart(b *testing.B) {
 			name string
 			run  func() *Cache
 		}{
-			{"ready", func() *Cache { cache := newCache(m); cache.refresh(m.Set()); return cache }},
-			{"summaries", func() *Cache { cache := newCache(m); cache.buildAll(m.Set()); return cache }},
+			{"ready", func() *Cache { cache := newCache(m); cache.refresh(m.State()); return cache }},
+			{"summaries", func() *Cache { cache := newCache(m); cache.buildAll(m.State()); return cache }},
 			{"snapshots", func() *Cache {
 				cache := newCache(m)
-				for cluster := range m.Set().List(intent.KindCluster, "") {
+				for cluster := range m.State().List(intent.KindCluster, "") {
 					cache.Watch(cluster.Path)
 				}
-				cache.buildAll(m.Set())
+				cache.buildAll(m.State())
 				return cache
 			}},
 		} {
@@ -73,7 +73,7 @@ func BenchmarkRestart(b *testing.B) {
 // BenchmarkValidate measures the validation of a write before it is proposed.
 func BenchmarkValidate(b *testing.B) {
 	m := largeFleet(b, 1_000, 50)
-	old, next, changes := m.MustChange(b, fleettest.PutOp(b, fleettest.InboundPath(0, 0)+"/clients/c/access-points/ap", fleettest.AccessPointSpec("POST")))
+	old, next, changes := m.MustChange(b, fleettest.PutOp(b, fleettest.ServicePath(0, 0)+"/clients/c/access-points/ap", fleettest.AccessPointSpec("POST")))
 	for b.Loop() {
 		if _, err := validateWrite(old, next, changes); err != nil {
 			b.Fatal(err)
@@ -93,15 +93,15 @@ func BenchmarkServiceWithManyClients(b *testing.B) {
 		m.MustApply(b, fleettest.ServiceOps(b, 0, 0)...)
 		b.Run(fmt.Sprint(clusters), func(b *testing.B) {
 			cache := newCache(m)
-			cache.buildAll(m.Set())
+			cache.buildAll(m.State())
 			for b.Loop() {
 				spec := fleettest.ClusterSpec(1)
-				spec.Gateways[0].Ports = &intent.GatewayPorts{TLS: 1000 + int(m.Set().Revision())%1000}
+				spec.Gateways[0].Ports = &intent.GatewayPorts{TLS: 1000 + int(m.State().Revision())%1000}
 				old, next, changes := m.MustChange(b, fleettest.PutOp(b, fleettest.ClusterPath(1), spec))
 				if _, err := validateWrite(old, next, changes); err != nil {
 					b.Fatal(err)
 				}
-				cache.buildAll(m.Set())
+				cache.buildAll(m.State())
 			}
 		})
 	}

@@ -14,56 +14,56 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// builder generates and encodes the objects that follow from one Set. Clusters with
+// builder generates and encodes the objects that follow from one State. Clusters with
 // equal objects share them.
 type builder struct {
-	set            *state.Set
+	state          *state.State
 	pool           *resourcePool
-	shared         *sharedCache // Istio resources, which outlive a Set
-	sharedInSet    *sharedCache // all other units
+	shared         *sharedCache // Istio resources, which outlive a State
+	sharedInState  *sharedCache // all other units
 	log            *slog.Logger // of the panics of generators; without one they are not recovered
 	generatedCount atomic.Int64 // how many units were generated, counted once per cluster
 }
 
 // newBuilder returns a builder that shares no output with others.
-func newBuilder(set *state.Set, pool *resourcePool, log *slog.Logger) *builder {
-	return &builder{set: set, pool: pool, shared: &sharedCache{}, sharedInSet: &sharedCache{}, log: log}
+func newBuilder(st *state.State, pool *resourcePool, log *slog.Logger) *builder {
+	return &builder{state: st, pool: pool, shared: &sharedCache{}, sharedInState: &sharedCache{}, log: log}
 }
 
 // sharedCache holds objects that are the same for several clusters.
 type sharedCache struct {
-	mu       sync.Mutex // guards the rest
-	units    map[sharedKey]unitOutput
-	variants map[sharedKey]plan.VariantFunc // by unit, parts and Set
+	mu      sync.Mutex // guards the rest
+	units   map[sharedKey]unitOutput
+	classes map[sharedKey]plan.ClassFunc // by unit, parts and State
 }
 
-// variantsOf is [plan.VariantsOf], which costs more than a lookup.
-func (c *sharedCache) variantsOf(set *state.Set, unit *intent.Object, parts plan.Parts) plan.VariantFunc {
+// classesOf is [plan.ClassesOf], which costs more than a lookup.
+func (c *sharedCache) classesOf(st *state.State, unit *intent.Object, parts plan.Parts) plan.ClassFunc {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	key := sharedKey{unit: unit, parts: parts, set: set}
-	variantOf := c.variants[key]
-	if variantOf == nil {
-		if c.variants == nil || len(c.variants) >= maxVariantFuncs {
-			c.variants = map[sharedKey]plan.VariantFunc{}
+	key := sharedKey{unit: unit, parts: parts, state: st}
+	classOf := c.classes[key]
+	if classOf == nil {
+		if c.classes == nil || len(c.classes) >= maxClassFuncs {
+			c.classes = map[sharedKey]plan.ClassFunc{}
 		}
-		variantOf = plan.VariantsOf(set, unit, parts)
-		c.variants[key] = variantOf
+		classOf = plan.ClassesOf(st, unit, parts)
+		c.classes[key] = classOf
 	}
-	return variantOf
+	return classOf
 }
 
-// maxVariantFuncs limits the memory for fleets in which each cluster has units of its own.
-const maxVariantFuncs = 10_000
+// maxClassFuncs limits the memory for fleets in which each cluster has units of its own.
+const maxClassFuncs = 10_000
 
 // sharedKey holds everything that shared objects depend on.
 type sharedKey struct {
 	unit      *intent.Object
-	variant   plan.Variant
+	class     plan.ClusterClass
 	namespace string
 	parts     plan.Parts
 	isAmbient bool
-	set       *state.Set // nil for an Istio resource, which depends on nothing else
+	state     *state.State // nil for an Istio resource, which depends on nothing else
 }
 
 func (c *sharedCache) get(of sharedKey) unitOutput {
@@ -85,26 +85,26 @@ func (c *sharedCache) put(of sharedKey, made unitOutput) {
 func (c *sharedCache) clear() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.units, c.variants = nil, nil
+	c.units, c.classes = nil, nil
 }
 
 // unitBuild generates one unit for one cluster after another.
 type unitBuild struct {
 	*builder
-	set       *state.Set       // that the clusters get
-	unit      *intent.Object   // nil: there is no such intent
-	parts     plan.Parts       // that may have changed
-	clusters  []intent.Path    // for which it is built, in path order
-	records   []*intent.Object // of these clusters
-	next      int              // the index of the first cluster that forCluster has not passed
-	variantOf plan.VariantFunc
-	byVariant map[plan.Variant]unitOutput
+	state    *state.State     // that the clusters get
+	unit     *intent.Object   // nil: there is no such intent
+	parts    plan.Parts       // that may have changed
+	clusters []intent.Path    // for which it is built, in path order
+	records  []*intent.Object // of these clusters
+	next     int              // the index of the first cluster that forCluster has not passed
+	classOf  plan.ClassFunc
+	byClass  map[plan.ClusterClass]unitOutput
 }
 
-func (b *builder) unitBuild(stage *diff.Diff, set *state.Set, path intent.Path) *unitBuild {
-	out := &unitBuild{builder: b, set: set, unit: set.Get(path), parts: stage.Parts(path), byVariant: map[plan.Variant]unitOutput{}}
+func (b *builder) unitBuild(stage *diff.Diff, st *state.State, path intent.Path) *unitBuild {
+	out := &unitBuild{builder: b, state: st, unit: st.Get(path), parts: stage.Parts(path), byClass: map[plan.ClusterClass]unitOutput{}}
 	if out.unit != nil {
-		out.clusters = stage.Clusters(set, out.unit)
+		out.clusters = stage.Clusters(st, out.unit)
 	}
 	return out
 }
@@ -119,15 +119,15 @@ func (u *unitBuild) forCluster(cluster intent.Path, last unitOutput, usePool boo
 		return unitOutput{}, true
 	}
 	if u.records == nil {
-		u.records, u.variantOf = u.set.RecordsOf(u.clusters), u.sharedInSet.variantsOf(u.set, u.unit, u.parts)
+		u.records, u.classOf = u.state.RecordsOf(u.clusters), u.sharedInState.classesOf(u.state, u.unit, u.parts)
 	}
 	record := u.records[u.next]
-	variant := u.variantOf(record)
-	if known, ok := u.byVariant[variant]; ok {
+	class := u.classOf(record)
+	if known, ok := u.byClass[class]; ok {
 		return known, true
 	}
-	if made, reliable = u.generate(u.set, u.unit, record, u.parts, last, usePool); reliable && variant.IsShared() {
-		u.byVariant[variant] = made
+	if made, reliable = u.generate(u.state, u.unit, record, u.parts, last, usePool); reliable && class.IsShared() {
+		u.byClass[class] = made
 	}
 	return made, reliable
 }
@@ -135,7 +135,7 @@ func (u *unitBuild) forCluster(cluster intent.Path, last unitOutput, usePool boo
 // generate makes the objects of some parts of a unit for one cluster. If a generator panics, these
 // parts keep their last good objects and report a problem, and reliable is false. Objects that are
 // kept come from the pool.
-func (b *builder) generate(set *state.Set, unit, cluster *intent.Object, parts plan.Parts, last unitOutput, usePool bool) (made unitOutput, reliable bool) {
+func (b *builder) generate(st *state.State, unit, cluster *intent.Object, parts plan.Parts, last unitOutput, usePool bool) (made unitOutput, reliable bool) {
 	defer func() {
 		if b.log == nil {
 			return
@@ -145,36 +145,36 @@ func (b *builder) generate(set *state.Set, unit, cluster *intent.Object, parts p
 			made, reliable = last.afterPanic(unit.Path, parts), false
 		}
 	}()
-	variant := b.sharedInSet.variantsOf(set, unit, parts)(cluster)
-	if !variant.IsShared() {
-		return b.encode(set, unit, cluster, parts, usePool), true
+	class := b.sharedInState.classesOf(st, unit, parts)(cluster)
+	if !class.IsShared() {
+		return b.encode(st, unit, cluster, parts, usePool), true
 	}
-	cache, key := b.sharedInSet, sharedKey{unit: unit, parts: parts, variant: variant, set: set}
+	cache, key := b.sharedInState, sharedKey{unit: unit, parts: parts, class: class, state: st}
 	if unit.Kind() == intent.KindIstioResource {
-		cache, key.set, key.namespace, key.isAmbient = b.shared, nil, set.ResourceNamespace(unit), plan.UsesAmbient(set, unit, cluster)
+		cache, key.state, key.namespace, key.isAmbient = b.shared, nil, st.ResourceNamespace(unit), plan.UsesAmbient(st, unit, cluster)
 	}
 	if made = cache.get(key); made == (unitOutput{}) {
-		made = b.encode(set, unit, cluster, parts, true)
+		made = b.encode(st, unit, cluster, parts, true)
 		cache.put(key, made)
 	}
 	return made, true
 }
 
 // encode plans and renders some parts of a unit, and encodes their objects.
-func (b *builder) encode(set *state.Set, unit, cluster *intent.Object, parts plan.Parts, usePool bool) (made unitOutput) {
+func (b *builder) encode(st *state.State, unit, cluster *intent.Object, parts plan.Parts, usePool bool) (made unitOutput) {
 	b.generatedCount.Add(1)
-	parts &= plan.PartsOn(set, unit, cluster)
+	parts &= plan.PartsOn(st, unit, cluster)
 	for i, part := range outputParts {
 		if parts.Has(part) {
-			made[i] = b.encodePart(set, unit, cluster, part, usePool)
+			made[i] = b.encodePart(st, unit, cluster, part, usePool)
 		}
 	}
 	return made
 }
 
-func (b *builder) encodePart(set *state.Set, unit, cluster *intent.Object, part plan.Parts, usePool bool) *generated {
-	out := diff.GenerateParts(set, unit, cluster, part)
-	made := &generated{problems: out.Problems, owner: plan.OwnerOf(set, unit, cluster), isAmbient: plan.UsesAmbient(set, unit, cluster)}
+func (b *builder) encodePart(st *state.State, unit, cluster *intent.Object, part plan.Parts, usePool bool) *generated {
+	out := diff.GenerateParts(st, unit, cluster, part)
+	made := &generated{problems: out.Problems, owner: plan.OwnerOf(st, unit, cluster), isAmbient: plan.UsesAmbient(st, unit, cluster)}
 	for i := range out.Configs {
 		o, err := resource.NewResource(&out.Configs[i])
 		if err != nil {
@@ -190,26 +190,26 @@ func (b *builder) encodePart(set *state.Set, unit, cluster *intent.Object, part 
 }
 
 // A unitLister lists units that have objects on a cluster.
-type unitLister func(set *state.Set, cluster intent.Path) []intent.Path
+type unitLister func(st *state.State, cluster intent.Path) []intent.Path
 
 // build builds a cluster's snapshot out of some units. It returns nil if there is no such
 // cluster.
 func (b *builder) build(cluster intent.Path, list unitLister, usePool bool, workers int) *Snapshot {
-	set := b.set.ForCluster(cluster)
-	record := set.Get(cluster)
+	st := b.state.ForCluster(cluster)
+	record := st.Get(cluster)
 	if record == nil {
 		return nil
 	}
-	units := list(set, cluster)
+	units := list(st, cluster)
 	made, unknown := make([]unitOutput, len(units)), unitOutput{{isUnknown: true}}
 	forEach(len(units), workers, func(i int) {
-		made[i], _ = b.generate(set, set.Get(units[i]), record, plan.AllParts, unknown, usePool)
+		made[i], _ = b.generate(st, st.Get(units[i]), record, plan.AllParts, unknown, usePool)
 	})
 	all := make(clusterDelta, 0, len(units)*len(outputParts))
 	for i, unit := range units {
 		all.add(unit, plan.AllParts, unitOutput{}, made[i])
 	}
-	return newSnapshot(record, set.Revision(), b.pool.nextView(b.pool.empty, all))
+	return newSnapshot(record, st.Revision(), b.pool.nextView(b.pool.empty, all))
 }
 
 func maxWorkers() int { return runtime.GOMAXPROCS(0) }

@@ -40,20 +40,20 @@ func FuzzIstioResource(f *testing.F) {
 		}
 		m := fleettest.Clusters(t, 1)
 		m.MustApply(t, group...)
-		before := m.Set()
+		before := m.State()
 		if m.Apply(intent.Op{Method: intent.Put, Path: o.Path, Object: o}) != nil {
 			return
 		}
 		transactions, _ := m.Since(before.Revision())
-		_, err := validateWrite(before, m.Set(), affected.ChangesOf(transactions))
-		var refusal *intent.Error
+		_, err := validateWrite(before, m.State(), affected.ChangesOf(transactions))
+		var rejection *intent.Error
 		switch {
 		case err == nil:
 			checkManifests(t, m)
-		case !errors.As(err, &refusal) || len(refusal.Violations) == 0 || refusal.Violations[0].Message == "":
+		case !errors.As(err, &rejection) || len(rejection.Violations) == 0 || rejection.Violations[0].Message == "":
 			t.Fatalf("a refusal without a reason: %v", err)
-		case refusal.Path != o.Path:
-			t.Fatalf("%s is refused because of the resource: %v", refusal.Path, err)
+		case rejection.Path != o.Path:
+			t.Fatalf("%s is refused because of the resource: %v", rejection.Path, err)
 		}
 	})
 }

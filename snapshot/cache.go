@@ -17,14 +17,14 @@ import (
 
 // Source is the store that a Cache reads.
 type Source interface {
-	// Set is the current Set.
-	Set() *state.Set
-	// Changed is closed at the next change of Set.
+	// State is the current State.
+	State() *state.State
+	// Changed is closed at the next change of State.
 	Changed() <-chan struct{}
 	// Since lists the transactions after a revision, in order; false when they
 	// are no longer all known.
 	Since(intent.Revision) ([]state.Transaction, bool)
-	// WaitReady returns once the Set holds everything that was committed, or
+	// WaitReady returns once the State holds everything that was committed, or
 	// with the reason why it never will.
 	WaitReady(context.Context) error
 }
@@ -57,7 +57,7 @@ type Cache struct {
 	metrics *metrics
 	pool    *resourcePool
 	shared  sharedCache
-	inSet   *sharedCache // the shared output of the Set in built
+	inSet   *sharedCache // the shared output of the State in built
 	built   *builtState  // owned by Run
 	earlier earlierBuilder
 
@@ -130,26 +130,26 @@ func (c *Cache) Summary(cluster intent.Path) *Summary {
 	return nil
 }
 
-// Build builds a cluster's snapshot from a Set, for the caller only: the cache does
-// not keep it. It returns nil if the Set has no such cluster.
-func (c *Cache) Build(set *state.Set, cluster intent.Path) *Snapshot {
-	return c.Builder(set, "")(cluster)
+// Build builds a cluster's snapshot from a State, for the caller only: the cache does
+// not keep it. It returns nil if the State has no such cluster.
+func (c *Cache) Build(st *state.State, cluster intent.Path) *Snapshot {
+	return c.Builder(st, "")(cluster)
 }
 
 // Builder returns a function like Build, whose calls share the work for equal clusters. It builds
 // only the part of a snapshot that concerns one intent, or for "" all of it.
-func (c *Cache) Builder(set *state.Set, of intent.Path) func(cluster intent.Path) *Snapshot {
-	b, units := newBuilder(set, c.pool, c.config.Logger), plan.ClusterUnits
+func (c *Cache) Builder(st *state.State, of intent.Path) func(cluster intent.Path) *Snapshot {
+	b, units := newBuilder(st, c.pool, c.config.Logger), plan.ClusterUnits
 	if of != "" {
-		units = func(set *state.Set, cluster intent.Path) []intent.Path { return plan.UnitsOfIntent(set, cluster, of) }
+		units = func(st *state.State, cluster intent.Path) []intent.Path { return plan.UnitsOfIntent(st, cluster, of) }
 	}
 	return func(cluster intent.Path) *Snapshot { return b.build(cluster, units, false, 1) }
 }
 
-// Rebuild returns the snapshot of the same cluster from another Set, given the changes that
-// lead there from the Set of snap. It builds only the affected units. Like Build, it
+// Rebuild returns the snapshot of the same cluster from another State, given the changes that
+// lead there from the State of snap. It builds only the affected units. Like Build, it
 // is for the caller only, and returns nil if there is no such cluster.
-func (c *Cache) Rebuild(snap *Snapshot, old, next *state.Set, changes []state.Change) *Snapshot {
+func (c *Cache) Rebuild(snap *Snapshot, old, next *state.State, changes []state.Change) *Snapshot {
 	stage := diff.New(old, next, changes).ForCluster(snap.Cluster)
 	next = stage.New
 	record := next.Get(snap.Cluster)

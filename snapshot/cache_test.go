@@ -42,13 +42,13 @@ func waitUntilBuilt(t testing.TB, m *fleettest.MemoryStore, cache *Cache) {
 	timeout := time.After(30 * time.Second)
 	for {
 		advanced := cache.Advanced()
-		if cache.IsComplete() && cache.Revision() >= m.Set().Revision() {
+		if cache.IsComplete() && cache.Revision() >= m.State().Revision() {
 			return
 		}
 		select {
 		case <-advanced:
 		case <-timeout:
-			t.Fatalf("the snapshots are at revision %d, the store is at %d", cache.Revision(), m.Set().Revision())
+			t.Fatalf("the snapshots are at revision %d, the store is at %d", cache.Revision(), m.State().Revision())
 		}
 	}
 }
@@ -82,7 +82,7 @@ func TestChangeWakesAffectedClusters(t *testing.T) {
 		watches = append(watches, w)
 		before = append(before, cache.Snapshot(fleettest.ClusterPath(i)))
 	}
-	m.MustApply(t, fleettest.PutOp(t, fleettest.InboundPath(0, 0)+"/clients/c/access-points/ap", fleettest.AccessPointSpec("POST")))
+	m.MustApply(t, fleettest.PutOp(t, fleettest.ServicePath(0, 0)+"/clients/c/access-points/ap", fleettest.AccessPointSpec("POST")))
 	waitUntilBuilt(t, m, cache)
 
 	got := map[int][]string{}
@@ -180,7 +180,7 @@ func TestOwnPolicyNeedsBundleInAmbientMode(t *testing.T) {
 		waitUntilBuilt(t, m, cache)
 		for i := range want {
 			if got := cache.Snapshot(fleettest.ClusterPath(i)).Summary().NeedsBundle(resource.Types[resource.AuthorizationPolicy]); got != want[i] {
-				t.Errorf("at revision %d, cluster %d needs the bundle: got %t, want %t", m.Set().Revision(), i, got, want[i])
+				t.Errorf("at revision %d, cluster %d needs the bundle: got %t, want %t", m.State().Revision(), i, got, want[i])
 			}
 		}
 	}
@@ -205,15 +205,15 @@ func TestObjectsOfIntent(t *testing.T) {
 		return out
 	}
 	server := cache.Snapshot(fleettest.ClusterPath(0))
-	ap := fleettest.InboundPath(0, 0) + "/clients/c/access-points/ap"
+	ap := fleettest.ServicePath(0, 0) + "/clients/c/access-points/ap"
 	if diff := cmp.Diff(map[string]int{"AuthorizationPolicy": 1}, names(server.ObjectsOf(ap))); diff != "" {
 		t.Errorf("objects of the access point (-want +got):\n%s", diff)
 	}
 	if got, want := len(server.ObjectsOf(fleettest.GroupPath(0))), server.Len(); got != want {
 		t.Errorf("%d objects of the group, want all %d", got, want)
 	}
-	for p, want := range map[intent.Path][]intent.Path{fleettest.GroupPath(0): {fleettest.ClusterPath(0), fleettest.ClusterPath(1)}, fleettest.InboundPath(0, 9): nil} {
-		if diff := cmp.Diff(want, plan.ClustersOf(m.Set(), p)); diff != "" {
+	for p, want := range map[intent.Path][]intent.Path{fleettest.GroupPath(0): {fleettest.ClusterPath(0), fleettest.ClusterPath(1)}, fleettest.ServicePath(0, 9): nil} {
+		if diff := cmp.Diff(want, plan.ClustersOf(m.State(), p)); diff != "" {
 			t.Errorf("clusters of %s (-want +got):\n%s", p, diff)
 		}
 	}
@@ -230,7 +230,7 @@ func TestObjectMovesToAnotherIntent(t *testing.T) {
 		m.MustApply(t, fleettest.PutOp(t, path[0], fleettest.IstioResourceSpec("x", 0)))
 		cache := newBuiltCache(m)
 		old, next, changes := m.MustChange(t, fleettest.RemoveOp(path[0]), fleettest.PutOp(t, path[1], fleettest.IstioResourceSpec("x", 0)))
-		cache.buildAll(m.Set())
+		cache.buildAll(m.State())
 		if o := cache.Snapshot(fleettest.ClusterPath(0)).Resources(resource.VirtualService).Get("shop/x"); o == nil || o.Origins[0] != path[1] {
 			t.Errorf("from %s to %s: the object is %v", path[0].Name(), path[1].Name(), o)
 		}
@@ -256,7 +256,7 @@ func TestPanicKeepsLastObjects(t *testing.T) {
 	newSpec := resource.Types[resource.VirtualService].NewSpec
 	resource.Types[resource.VirtualService].NewSpec = func() proto.Message { panic("a defect") }
 	m.MustApply(t, fleettest.PutOp(t, fleettest.IstioResourcePath(0, 0), fleettest.IstioResourceSpec("x", 0, 1)))
-	cache.buildAll(m.Set())
+	cache.buildAll(m.State())
 	resource.Types[resource.VirtualService].NewSpec = newSpec
 	for i, want := range []int{0, 1} {
 		snap := cache.Snapshot(fleettest.ClusterPath(i))
@@ -269,7 +269,7 @@ func TestPanicKeepsLastObjects(t *testing.T) {
 	}
 
 	m.MustApply(t, fleettest.PutOp(t, fleettest.IstioResourcePath(0, 0), fleettest.IstioResourceSpec("y", 0, 1)))
-	cache.buildAll(m.Set())
+	cache.buildAll(m.State())
 	for i := range 2 {
 		if snap := cache.Snapshot(fleettest.ClusterPath(i)); snap.Resources(resource.VirtualService).Get("shop/y") == nil || len(snap.Problems("")) != 0 {
 			t.Errorf("cluster %d did not recover", i)
@@ -287,13 +287,13 @@ func TestPanicInFirstBuild(t *testing.T) {
 	resource.Types[resource.VirtualService].NewSpec = func() proto.Message { panic("a defect") }
 	cache := newBuiltCache(m)
 	m.MustApply(t, fleettest.PutOp(t, fleettest.IstioResourcePath(0, 0), fleettest.IstioResourceSpec("y", 1)))
-	cache.buildAll(m.Set()) // panics again
+	cache.buildAll(m.State()) // panics again
 	if !cache.Snapshot(fleettest.ClusterPath(0)).IsComplete() || cache.Snapshot(fleettest.ClusterPath(1)).IsComplete() {
 		t.Error("only the snapshot of cluster 1 should not be complete")
 	}
 	resource.Types[resource.VirtualService].NewSpec = newSpec
 	m.MustApply(t, fleettest.PutOp(t, fleettest.IstioResourcePath(0, 0), fleettest.IstioResourceSpec("z", 1)))
-	cache.buildAll(m.Set())
+	cache.buildAll(m.State())
 	if !cache.Snapshot(fleettest.ClusterPath(1)).IsComplete() {
 		t.Error("the snapshot of cluster 1 does not become complete")
 	}
@@ -306,7 +306,7 @@ func newWatchedCache(m *fleettest.MemoryStore) *Cache {
 	for i := range 50 {
 		cache.Watch(fleettest.ClusterPath(i))
 	}
-	for cluster := range m.Set().List(intent.KindCluster, "") {
+	for cluster := range m.State().List(intent.KindCluster, "") {
 		cache.Watch(cluster.Path)
 	}
 	return cache
@@ -315,7 +315,7 @@ func newWatchedCache(m *fleettest.MemoryStore) *Cache {
 // newBuiltCache is like newWatchedCache, and builds all snapshots.
 func newBuiltCache(m *fleettest.MemoryStore) *Cache {
 	cache := newWatchedCache(m)
-	cache.buildAll(m.Set())
+	cache.buildAll(m.State())
 	return cache
 }
 
@@ -326,18 +326,18 @@ func newCache(m *fleettest.MemoryStore) *Cache {
 }
 
 // buildAll builds until no cluster is missing.
-func (c *Cache) buildAll(set *state.Set) {
-	for c.refresh(set) {
+func (c *Cache) buildAll(st *state.State) {
+	for c.refresh(st) {
 	}
 }
 
-// TestSharedObjectsBelongToEachIntent checks that the objects of an outbound include those
-// that it shares with other outbounds of the same host, each once.
+// TestSharedObjectsBelongToEachIntent checks that the objects of an external service include those
+// that it shares with other external services of the same host, each once.
 func TestSharedObjectsBelongToEachIntent(t *testing.T) {
 	m := fleettest.Fleet(t, 2)
 	tg := fleettest.GroupPath(0) + "/traffic-group-intents/tg"
-	host := func(port int) *intent.OutboundSpec {
-		return &intent.OutboundSpec{App: "server", ExternalServiceName: "a.example", Port: port, Protocol: "HTTP", TLS: &intent.OutboundTLS{}}
+	host := func(port int) *intent.ExternalServiceSpec {
+		return &intent.ExternalServiceSpec{App: "server", ExternalServiceName: "a.example", Port: port, Protocol: "HTTP", TLS: &intent.ExternalServiceTLS{}}
 	}
 	var ops []intent.Op
 	for i, name := range []intent.Path{"a", "b", "c"} {
@@ -345,7 +345,7 @@ func TestSharedObjectsBelongToEachIntent(t *testing.T) {
 	}
 	m.MustApply(t, ops...)
 	cache := newBuiltCache(m)
-	affected := plan.ClustersOf(m.Set(), tg+"/outbound-intents/a")
+	affected := plan.ClustersOf(m.State(), tg+"/outbound-intents/a")
 	if len(affected) == 0 {
 		t.Fatal("no cluster is affected")
 	}
@@ -355,7 +355,7 @@ func TestSharedObjectsBelongToEachIntent(t *testing.T) {
 		for _, o := range cache.Snapshot(cluster).ObjectsOf(tg + "/outbound-intents/" + p) {
 			kinds = append(kinds, o.Type.Kind)
 		}
-		part := cache.Builder(m.Set(), tg+"/outbound-intents/"+p)(cluster)
+		part := cache.Builder(m.State(), tg+"/outbound-intents/"+p)(cluster)
 		if diff := cmp.Diff(cache.Snapshot(cluster).ObjectsOf(tg+"/outbound-intents/"+p), part.ObjectsOf(tg+"/outbound-intents/"+p), compareByHash); diff != "" {
 			t.Errorf("objects of %s in the whole snapshot and in its own part (-whole +part):\n%s", p, diff)
 		}
@@ -382,11 +382,11 @@ func TestDeletionLeavesNothing(t *testing.T) {
 // deleteAll deletes everything in a random order, while the Cache follows.
 func deleteAll(t *testing.T, d *fleettest.FleetBuilder, roll fleettest.Dice) {
 	t.Helper()
-	full := d.Store.Set()
+	full := d.Store.State()
 	cache := newCache(d.Store)
 	cache.buildAll(full)
 	var pending []intent.Op
-	for _, kind := range []intent.Kind{intent.KindInbound, intent.KindClient, intent.KindIstioResource, intent.KindGroup, intent.KindCluster} {
+	for _, kind := range []intent.Kind{intent.KindService, intent.KindClient, intent.KindIstioResource, intent.KindGroup, intent.KindCluster} {
 		for o := range full.List(kind, "") {
 			pending = append(pending, fleettest.RemoveOp(o.Path))
 		}
@@ -394,11 +394,11 @@ func deleteAll(t *testing.T, d *fleettest.FleetBuilder, roll fleettest.Dice) {
 	for len(pending) > 0 {
 		var later []intent.Op
 		for _, op := range fleettest.Shuffle(pending, roll) {
-			if d.Store.Set().Get(op.Path) != nil && d.Store.Apply(op) != nil {
+			if d.Store.State().Get(op.Path) != nil && d.Store.Apply(op) != nil {
 				later = append(later, op)
 			}
 			if roll("build", 10) == 0 {
-				cache.buildAll(d.Store.Set())
+				cache.buildAll(d.Store.State())
 			}
 		}
 		if len(later) == len(pending) {
@@ -406,9 +406,9 @@ func deleteAll(t *testing.T, d *fleettest.FleetBuilder, roll fleettest.Dice) {
 		}
 		pending = later
 	}
-	cache.buildAll(d.Store.Set())
+	cache.buildAll(d.Store.State())
 
-	empty := d.Store.Set()
+	empty := d.Store.State()
 	records := 0
 	for r := range empty.Records() { // the header, objects and addresses
 		if r.HistoryEntry == nil {
@@ -418,7 +418,7 @@ func deleteAll(t *testing.T, d *fleettest.FleetBuilder, roll fleettest.Dice) {
 	if want := 1 + full.Len(intent.KindCluster); records != want {
 		t.Errorf("the empty store has %d records apart from its history, want %d: its header, and a tombstone for each cluster", records, want)
 	}
-	for o := range full.List(intent.KindInbound, "") {
+	for o := range full.List(intent.KindService, "") {
 		if vip := empty.VIP(full.Host(o)); vip != (intent.VIP{}) {
 			t.Errorf("host %s still has the address %v", full.Host(o), vip)
 		}
@@ -438,7 +438,7 @@ func deleteAll(t *testing.T, d *fleettest.FleetBuilder, roll fleettest.Dice) {
 func TestSecondClientChangesOnlyOrigins(t *testing.T) {
 	m := fleettest.Fleet(t, 2)
 	cache := startCache(t, m)
-	in, caller := fleettest.InboundPath(0, 0), fleettest.ClusterPath(1)
+	in, caller := fleettest.ServicePath(0, 0), fleettest.ClusterPath(1)
 	first, second := in+"/clients/c", in+"/clients/d"
 	before := cache.Snapshot(caller)
 	for _, step := range []struct {

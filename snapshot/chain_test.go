@@ -42,7 +42,7 @@ func chainCosts(t *testing.T, chain fleettest.Chain) map[string]chainCost {
 	m := fleettest.Shops(t, chain)
 	cache := newCache(m)
 	generated := func() float64 {
-		cache.buildAll(m.Set())
+		cache.buildAll(m.State())
 		for _, n := range metricstest.Values(t, cache.metrics.units) {
 			return n
 		}
@@ -53,7 +53,7 @@ func chainCosts(t *testing.T, chain fleettest.Chain) map[string]chainCost {
 	moved, center := chain.ShopOp(t, 0), chain.Ops(t)[0]
 	moved.Object.Spec.(*intent.ClusterSpec).Region = "south"
 	center.Object.Spec.(*intent.ClusterSpec).Gateways[0].Addresses = []string{"203.0.113.99"}
-	group := fleettest.CopySpec(fleettest.ChainGroup, m.Set().Get(fleettest.ChainGroup).Spec.(*intent.GroupSpec))
+	group := fleettest.CopySpec(fleettest.ChainGroup, m.State().Get(fleettest.ChainGroup).Spec.(*intent.GroupSpec))
 	group.SidecarScope = true
 	for _, step := range []struct {
 		name string
@@ -62,7 +62,7 @@ func chainCosts(t *testing.T, chain fleettest.Chain) map[string]chainCost {
 		{"new shop", chain.ShopOp(t, chain.Shops)},
 		{"changed shop", moved},
 		{"deleted shop", fleettest.RemoveOp(newShop)},
-		{"access point", fleettest.PutOp(t, fleettest.ChainInbound("local-0")+"/clients/local-1/access-points/read", fleettest.AccessPointSpec("GET"))},
+		{"access point", fleettest.PutOp(t, fleettest.ChainService("local-0")+"/clients/local-1/access-points/read", fleettest.AccessPointSpec("GET"))},
 		{"data center", center},
 		{"group", fleettest.PutOp(t, fleettest.ChainGroup, group)},
 		{"new shop with a Sidecar", chain.ShopOp(t, chain.Shops)},
@@ -97,8 +97,8 @@ func chainCosts(t *testing.T, chain fleettest.Chain) map[string]chainCost {
 // TestPreviewGroupsEqualClusters checks the groups of a dry run, also for readers who may see some clusters only.
 func TestPreviewGroupsEqualClusters(t *testing.T) {
 	m := fleettest.Shops(t, fleettest.Chain{Shops: 6, HasTrustDomains: true})
-	old, next, changes := m.MustChange(t, fleettest.PutOp(t, fleettest.ChainInbound("local-0")+"/clients/local-1/access-points/read", fleettest.AccessPointSpec("GET")))
-	shops := plan.UnitClusters(next, next.Get(fleettest.ChainInbound("local-0")))
+	old, next, changes := m.MustChange(t, fleettest.PutOp(t, fleettest.ChainService("local-0")+"/clients/local-1/access-points/read", fleettest.AccessPointSpec("GET")))
+	shops := plan.UnitClusters(next, next.Get(fleettest.ChainService("local-0")))
 	var names []string
 	for _, shop := range shops {
 		names = append(names, shop.ClusterName())
@@ -137,15 +137,15 @@ func BenchmarkChain(b *testing.B) {
 	chain := fleettest.Chain{Shops: 10_000, HasGateways: true, HasTrustDomains: true}
 	m := fleettest.Shops(b, chain)
 	cache := newCache(m)
-	cache.buildAll(m.Set())
-	group := m.Set().Get(fleettest.ChainGroup).Spec.(*intent.GroupSpec)
+	cache.buildAll(m.State())
+	group := m.State().Get(fleettest.ChainGroup).Spec.(*intent.GroupSpec)
 	n := 0
 	for name, change := range map[string]func() intent.Op{
 		"shop": func() intent.Op { return chain.ShopOp(b, chain.Shops+n) },
 		"access point": func() intent.Op {
 			spec := fleettest.AccessPointSpec("GET")
 			spec.URL = []string{fmt.Sprint("/", n)}
-			return fleettest.PutOp(b, fleettest.ChainInbound("local-0")+"/clients/local-1/access-points/read", spec)
+			return fleettest.PutOp(b, fleettest.ChainService("local-0")+"/clients/local-1/access-points/read", spec)
 		},
 		"group": func() intent.Op {
 			spec := fleettest.CopySpec(fleettest.ChainGroup, group)

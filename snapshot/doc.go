@@ -4,10 +4,10 @@
 //
 // This is how a revision of the store becomes a cluster's snapshot:
 //
-//  1. [Cache.Run] hears that the store has a new [state.Set].
+//  1. [Cache.Run] hears that the store has a new [state.State].
 //  2. It waits a moment for more changes, see [Config].
 //  3. It asks package affected which intents and clusters the changes concern.
-//  4. Packages plan and generate make the objects of those intents, once for each variant of those clusters.
+//  4. Packages plan and generate make the objects of those intents, once for each class of those clusters.
 //  5. Package resource encodes and hashes each object once.
 //  6. The objects that differ go into a new [ResourceSet] for each changed type.
 //     Clusters with equal sets share one, and its encoded messages.

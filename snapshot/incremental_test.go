@@ -27,20 +27,20 @@ func TestIncrementalBuildEqualsFullBuild(t *testing.T) {
 		cache, some := newWatchedCache(m), newCache(m)
 		some.config.IdleTimeout = 0
 		watches := map[intent.Path]*Watch{}
-		cache.buildAll(m.Set())
-		some.buildAll(m.Set())
+		cache.buildAll(m.State())
+		some.buildAll(m.State())
 		for range rapid.IntRange(1, 15).Draw(rt, "writes") {
-			ops := randomTransaction(t, rt, m.Set())
-			old := m.Set()
+			ops := randomTransaction(t, rt, m.State())
+			old := m.State()
 			if len(ops) == 0 || m.Apply(ops...) != nil {
 				continue
 			}
 			transactions, _ := m.Since(old.Revision())
 			changes := affected.ChangesOf(transactions)
-			if _, err := validateWrite(old, m.Set(), changes); err != nil {
+			if _, err := validateWrite(old, m.State(), changes); err != nil {
 				rt.Fatalf("%v: %v", ops[0].Path, err)
 			}
-			if _, err := diff.New(old, m.Set(), changes).Preview(t.Context(), nil); err != nil {
+			if _, err := diff.New(old, m.State(), changes).Preview(t.Context(), nil); err != nil {
 				rt.Fatalf("%v: %v", ops[0].Path, err)
 			}
 			if rapid.IntRange(0, 9).Draw(rt, "forget") == 0 {
@@ -53,17 +53,17 @@ func TestIncrementalBuildEqualsFullBuild(t *testing.T) {
 				watches[cluster] = some.Watch(cluster)
 			}
 			if rapid.Bool().Draw(rt, "build") {
-				cache.buildAll(m.Set())
+				cache.buildAll(m.State())
 				checkWatched(t, rt, m, cache)
 			}
 			if rapid.Bool().Draw(rt, "build some") {
-				some.buildAll(m.Set())
+				some.buildAll(m.State())
 				checkPartlyWatched(t, rt, m, some, watches)
 			}
 		}
-		cache.buildAll(m.Set())
+		cache.buildAll(m.State())
 		checkWatched(t, rt, m, cache)
-		some.buildAll(m.Set())
+		some.buildAll(m.State())
 		checkPartlyWatched(t, rt, m, some, watches)
 	})
 }
@@ -77,20 +77,20 @@ func TestChangedClusterReachesItsPeers(t *testing.T) {
 		m := fleettest.RandomFleet(t, roll, fleettest.FleetSize{Clusters: clusters, Groups: 4, PerGroup: 4, Namespaces: 2}, fleettest.NewTally()).Store
 		cache := newBuiltCache(m)
 		for range 12 {
-			path, model := fleettest.ClusterPath(roll("cluster", clusters+1)), m.Set().Get(fleettest.ClusterPath(roll("record", clusters)))
+			path, model := fleettest.ClusterPath(roll("cluster", clusters+1)), m.State().Get(fleettest.ClusterPath(roll("record", clusters)))
 			spec := fleettest.CopySpec(path, model.Spec.(*intent.ClusterSpec))
 			spec.Authorities = nil
 			op := fleettest.PutOp(t, path, spec)
-			op.Object.Metadata.Labels = m.Set().Get(fleettest.ClusterPath(roll("labels", clusters))).Metadata.Labels
-			if path == fleettest.ClusterPath(clusters) && m.Set().Get(path) != nil {
+			op.Object.Metadata.Labels = m.State().Get(fleettest.ClusterPath(roll("labels", clusters))).Metadata.Labels
+			if path == fleettest.ClusterPath(clusters) && m.State().Get(path) != nil {
 				op = fleettest.RemoveOp(path)
 			}
 			if m.Apply(op) != nil {
 				continue
 			}
-			cache.buildAll(m.Set())
+			cache.buildAll(m.State())
 			fresh := newBuiltCache(m)
-			for cluster := range m.Set().List(intent.KindCluster, "") {
+			for cluster := range m.State().List(intent.KindCluster, "") {
 				want, got := fresh.Snapshot(cluster.Path), cache.Snapshot(cluster.Path)
 				if got == nil { // nobody watches a new cluster
 					continue
@@ -107,7 +107,7 @@ func TestChangedClusterReachesItsPeers(t *testing.T) {
 // ones, with those of a new Cache.
 func checkPartlyWatched(t *testing.T, rt *rapid.T, m *fleettest.MemoryStore, some *Cache, watches map[intent.Path]*Watch) {
 	fresh := newBuiltCache(m)
-	for cluster := range m.Set().List(intent.KindCluster, "") {
+	for cluster := range m.State().List(intent.KindCluster, "") {
 		want, got := fresh.Snapshot(cluster.Path), some.Snapshot(cluster.Path)
 		if diff := cmp.Diff(want.Summary(), some.Summary(cluster.Path), cmp.AllowUnexported(Summary{}, viewSummary{}, typeSummary{}), cmpopts.IgnoreFields(Summary{}, "Revision"), cmpopts.EquateEmpty()); diff != "" {
 			rt.Fatalf("summary of %s (-built at once +kept current):\n%s", cluster.Path, diff)
@@ -190,33 +190,33 @@ func TestRebuildEarlierSnapshots(t *testing.T) {
 			if len(ops) == 0 || m.Apply(ops...) != nil {
 				return
 			}
-			for cluster := range m.Set().List(intent.KindCluster, "") {
-				snapshots[key{m.Set().Revision(), cluster.Path}] = describeSnapshot(cache.Build(m.Set(), cluster.Path))
+			for cluster := range m.State().List(intent.KindCluster, "") {
+				snapshots[key{m.State().Revision(), cluster.Path}] = describeSnapshot(cache.Build(m.State(), cluster.Path))
 			}
 		}
 		for range rapid.IntRange(1, 15).Draw(rt, "writes") {
-			write(randomTransaction(t, rt, m.Set())...)
+			write(randomTransaction(t, rt, m.State())...)
 		}
 		// All random writes may be refused. These two give each run an earlier snapshot.
 		for _, label := range []string{"old", "new"} {
 			write(fleettest.PutOp(t, fleettest.ClusterPath(9), fleettest.ClusterSpec(9), "age", label))
 		}
 		compared := 0
-		for cluster := range m.Set().List(intent.KindCluster, "") {
-			set, snap := m.Set(), cache.Build(m.Set(), cluster.Path)
-			for since, _ := set.ExactSince(cluster.Path); set.Revision() > since; {
-				earlier, changes := set.AsOf(set.Revision() - 1)
-				set, snap = earlier, cache.Rebuild(snap, set, earlier, changes)
-				want, isKnown := snapshots[key{set.Revision(), cluster.Path}]
+		for cluster := range m.State().List(intent.KindCluster, "") {
+			st, snap := m.State(), cache.Build(m.State(), cluster.Path)
+			for since, _ := st.ExactSince(cluster.Path); st.Revision() > since; {
+				earlier, changes := st.AsOf(st.Revision() - 1)
+				st, snap = earlier, cache.Rebuild(snap, st, earlier, changes)
+				want, isKnown := snapshots[key{st.Revision(), cluster.Path}]
 				if !isKnown { // the fleet's first revisions
 					break
 				}
 				compared++
 				if diff := cmp.Diff(want, describeSnapshot(snap)); diff != "" {
-					rt.Fatalf("%s at revision %d (-was +rebuilt):\n%s", cluster.Path, set.Revision(), diff)
+					rt.Fatalf("%s at revision %d (-was +rebuilt):\n%s", cluster.Path, st.Revision(), diff)
 				}
-				if diff := cmp.Diff(want, describeSnapshot(cache.Build(set, cluster.Path))); diff != "" {
-					rt.Fatalf("%s at revision %d (-was +built):\n%s", cluster.Path, set.Revision(), diff)
+				if diff := cmp.Diff(want, describeSnapshot(cache.Build(st, cluster.Path))); diff != "" {
+					rt.Fatalf("%s at revision %d (-was +built):\n%s", cluster.Path, st.Revision(), diff)
 				}
 			}
 		}
@@ -231,12 +231,12 @@ func TestIncrementalBuildAfterEditOfOneApp(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		m := fleettest.Fleet(t, 4)
 		for range 40 {
-			_ = m.Apply(randomTransaction(t, rt, m.Set())...) // some random writes are invalid
+			_ = m.Apply(randomTransaction(t, rt, m.State())...) // some random writes are invalid
 		}
 		cache := newWatchedCache(m)
-		cache.buildAll(m.Set())
+		cache.buildAll(m.State())
 		for range 6 {
-			group := m.Set().Get(fleettest.GroupPath(rapid.IntRange(0, 1).Draw(rt, "group")))
+			group := m.State().Get(fleettest.GroupPath(rapid.IntRange(0, 1).Draw(rt, "group")))
 			if group == nil {
 				continue
 			}
@@ -252,7 +252,7 @@ func TestIncrementalBuildAfterEditOfOneApp(t *testing.T) {
 				}
 			}
 			if m.Apply(fleettest.PutOp(t, group.Path, spec)) == nil {
-				cache.buildAll(m.Set())
+				cache.buildAll(m.State())
 				checkWatched(t, rt, m, cache)
 			}
 		}

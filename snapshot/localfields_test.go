@@ -23,11 +23,11 @@ func TestLocalFieldsChangeNoOtherCluster(t *testing.T) {
 	for _, seed := range fleettest.FleetSeeds() {
 		roll := fleettest.SeededDice(seed)
 		m := fleettest.RandomFleet(t, roll, fleettest.FleetSize{Clusters: clusters, Groups: 4, PerGroup: 4, Namespaces: 2}, fleettest.NewTally()).Store
-		before, record := newBuiltCache(m), *m.Set().Get(fleettest.ClusterPath(roll("cluster", clusters)))
+		before, record := newBuiltCache(m), *m.State().Get(fleettest.ClusterPath(roll("cluster", clusters)))
 		record.Spec = record.Spec.(*intent.ClusterSpec).WithFields(claim, intent.LocalClusterFields)
 		m.MustApply(t, intent.Op{Method: intent.Put, Path: record.Path, Object: &record})
 		after := newBuiltCache(m)
-		for other := range m.Set().List(intent.KindCluster, "") {
+		for other := range m.State().List(intent.KindCluster, "") {
 			if diff := cmp.Diff(describeSnapshot(before.Snapshot(other.Path)), describeSnapshot(after.Snapshot(other.Path))); diff != "" && other.Path != record.Path {
 				t.Fatalf("fleet-seed=%d: %s after a change of %s (-before +after):\n%s", seed, other.Path, record.Path, diff)
 			}

@@ -11,7 +11,7 @@ import (
 )
 
 // A unitOutput holds the objects that one intent makes for one cluster. Such an intent
-// is called a unit: an inbound with all that stands below it, an outbound, an Istio
+// is called a unit: a service with all that stands below it, an external service, an Istio
 // resource, or a group. It has an element for each of the outputParts, which is nil
 // if the cluster doesn't receive the part, or if the part was not requested.
 type unitOutput [len(outputParts)]*generated

@@ -18,24 +18,24 @@ func TestIncrementalBuildAfterEditOfAccessPoints(t *testing.T) {
 		roll := fleettest.SeededDice(seed)
 		m := fleettest.RandomFleet(t, roll, fleettest.FleetSize{Clusters: 5, Groups: 3, PerGroup: 4, Namespaces: 2}, fleettest.NewTally()).Store
 		var ops []intent.Op
-		for o := range m.Set().List(intent.KindAccessPoint, "") {
+		for o := range m.State().List(intent.KindAccessPoint, "") {
 			ops = append(ops, fleettest.RemoveOp(o.Path))
 		}
-		for client := range m.Set().List(intent.KindClient, "") {
+		for client := range m.State().List(intent.KindClient, "") {
 			spec := fleettest.AccessPointSpec("GET")
 			spec.Action = []intent.Action{intent.Allow, intent.Deny}[roll("action", 2)]
 			ops = append(ops, fleettest.PutOp(t, client.Path+"/access-points/added", spec))
 		}
 
 		watched, unwatched := newBuiltCache(m), newCache(m)
-		unwatched.buildAll(m.Set())
+		unwatched.buildAll(m.State())
 		for batch := range slices.Chunk(ops, 3) {
 			for _, op := range batch {
 				_ = m.Apply(op) // some random writes are invalid
 			}
-			watched.buildAll(m.Set())
-			unwatched.buildAll(m.Set())
-			for cluster, want := range snapshotsOf(m.Set(), newBuiltCache(m)) {
+			watched.buildAll(m.State())
+			unwatched.buildAll(m.State())
+			for cluster, want := range snapshotsOf(m.State(), newBuiltCache(m)) {
 				got := watched.Snapshot(cluster)
 				if diff := cmp.Diff(describeSnapshot(want), describeSnapshot(got)) + cmp.Diff(want.Problems(""), got.Problems("")); diff != "" {
 					t.Fatalf("fleet-seed=%d: %s (-built at once +kept current):\n%s", seed, cluster, diff)
@@ -54,7 +54,7 @@ func TestAccessPointIsGeneratedOncePerRegion(t *testing.T) {
 	cache := newBuiltCache(m)
 	before := counters(t, cache.metrics)[metric]
 	m.MustApply(t, allowPath(t, 1))
-	cache.buildAll(m.Set())
+	cache.buildAll(m.State())
 	if got := counters(t, cache.metrics)[metric] - before; got != meshRegions {
 		t.Errorf("the service was generated %v times, want %d", got, meshRegions)
 	}
@@ -69,12 +69,12 @@ func BenchmarkRegionalMesh(b *testing.B) {
 		b.Run(name, func(b *testing.B) {
 			m := regionalMesh(b, 300)
 			cache := newCache(m)
-			cache.buildAll(m.Set())
+			cache.buildAll(m.State())
 			for n := 1; b.Loop(); n++ {
 				if _, err := validateWrite(m.MustChange(b, change(b, n))); err != nil {
 					b.Fatal(err)
 				}
-				cache.buildAll(m.Set())
+				cache.buildAll(m.State())
 			}
 		})
 	}
@@ -94,7 +94,7 @@ func regionalMesh(t testing.TB, clusters int) *fleettest.MemoryStore {
 		group.Placements[i].Clusters = fleettest.ClusterRefs(all...)
 	}
 	service := fleettest.ServiceOps(t, 0, 0)
-	service[0].Object.Spec.(*intent.InboundSpec).Scope = intent.ScopeRegion
+	service[0].Object.Spec.(*intent.ServiceSpec).Scope = intent.ScopeRegion
 	m.MustApply(t, append(fleettest.GroupOps(t, 0, group), service...)...)
 	return m
 }
@@ -108,5 +108,5 @@ func meshCluster(t testing.TB, i, version int) intent.Op {
 func allowPath(t testing.TB, n int) intent.Op {
 	spec := fleettest.AccessPointSpec("GET")
 	spec.URL = []string{fmt.Sprint("/", n)}
-	return fleettest.PutOp(t, fleettest.InboundPath(0, 0)+"/clients/c/access-points/ap", spec)
+	return fleettest.PutOp(t, fleettest.ServicePath(0, 0)+"/clients/c/access-points/ap", spec)
 }

@@ -17,7 +17,7 @@ import (
 
 func toggleQuarantine(t *testing.T, m *fleettest.MemoryStore, cluster intent.Path) {
 	t.Helper()
-	change := &rules.QuarantineChange{Cluster: cluster, IsRelease: m.Set().IsQuarantined(cluster)}
+	change := &rules.QuarantineChange{Cluster: cluster, IsRelease: m.State().IsQuarantined(cluster)}
 	if err := m.Run(rules.Command{Kind: rules.Quarantine, At: time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC), Quarantine: change}); err != nil {
 		t.Fatal(err)
 	}
@@ -34,9 +34,9 @@ func TestQuarantineReachesAllClusters(t *testing.T) {
 		first, second := fleettest.ClusterPath(roll("first", clusters)), fleettest.ClusterPath(roll("second", clusters))
 		for _, path := range []intent.Path{first, second, first} {
 			toggleQuarantine(t, m, path)
-			cache.buildAll(m.Set())
+			cache.buildAll(m.State())
 			fresh := newBuiltCache(m)
-			for cluster := range m.Set().List(intent.KindCluster, "") {
+			for cluster := range m.State().List(intent.KindCluster, "") {
 				want, got := fresh.Snapshot(cluster.Path), cache.Snapshot(cluster.Path)
 				if diff := cmp.Diff(describeSnapshot(want), describeSnapshot(got)) + cmp.Diff(want.Problems(""), got.Problems("")); diff != "" {
 					t.Fatalf("fleet-seed=%d: %s after a change of %s (-built at once +kept current):\n%s", seed, cluster.Path, path, diff)
@@ -57,15 +57,15 @@ func TestQuarantineReachesSplits(t *testing.T) {
 		spec.Region = region
 		m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(i), spec))
 	}
-	group, inbound := fleettest.GroupSpec("shop", 0, 0), fleettest.InboundSpec(0)
-	group.Placements[0].Clusters, inbound.Scope = fleettest.ClusterRefs(0, 1), intent.ScopeRegion
+	group, service := fleettest.GroupSpec("shop", 0, 0), fleettest.ServiceSpec(0)
+	group.Placements[0].Clusters, service.Scope = fleettest.ClusterRefs(0, 1), intent.ScopeRegion
 	rule := &intent.RoutingRuleSpec{Split: []routing.Split{{Weight: 50, Cluster: "edge/c0"}, {Weight: 50, Cluster: "edge/c1"}}}
 	m.MustApply(t, append(fleettest.GroupOps(t, 0, group), fleettest.ServiceOps(t, 0, 0)...)...)
-	m.MustApply(t, fleettest.PutOp(t, fleettest.InboundPath(0, 0), inbound), fleettest.PutOp(t, fleettest.InboundPath(0, 0)+"/routing-rules/r", rule))
+	m.MustApply(t, fleettest.PutOp(t, fleettest.ServicePath(0, 0), service), fleettest.PutOp(t, fleettest.ServicePath(0, 0)+"/routing-rules/r", rule))
 	cache := newBuiltCache(m)
 	for _, want := range []int{1, 0} {
 		toggleQuarantine(t, m, fleettest.ClusterPath(1))
-		cache.buildAll(m.Set())
+		cache.buildAll(m.State())
 		if got := cache.Snapshot(fleettest.ClusterPath(0)).Problems(""); len(got) != want {
 			t.Errorf("the problems are %v, want %d", got, want)
 		}
@@ -77,19 +77,19 @@ func TestQuarantineReachesSplits(t *testing.T) {
 func TestQuarantineReachesSharedName(t *testing.T) {
 	m := fleettest.Clusters(t, 3)
 	for i, prefix := range []string{"/cart", "/search"} {
-		spec, inbound := fleettest.ClusterSpec(i), fleettest.InboundSpec(i)
+		spec, service := fleettest.ClusterSpec(i), fleettest.ServiceSpec(i)
 		spec.DNS = &intent.DNSZone{Provider: "external-dns", Zone: "shop.example"}
 		spec.Gateways = append(spec.Gateways, intent.Gateway{Name: "ingressgateway", Role: intent.Ingress, Addresses: []string{"203.0.113.1"}})
-		inbound.ExternalSupport, inbound.ExternalName, inbound.External = true, "www.shop.example", &intent.External{PathPrefix: prefix}
+		service.ExternalSupport, service.ExternalName, service.External = true, "www.shop.example", &intent.External{PathPrefix: prefix}
 		m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(i), spec))
 		group := fleettest.GroupSpec("shop", i, i)
 		group.Placements[0].Clusters = fleettest.ClusterRefs(i, 2) // an app that loses its last cluster is built again everywhere
-		m.MustApply(t, append(fleettest.GroupOps(t, i, group), fleettest.PutOp(t, fleettest.InboundPath(i, i), inbound))...)
+		m.MustApply(t, append(fleettest.GroupOps(t, i, group), fleettest.PutOp(t, fleettest.ServicePath(i, i), service))...)
 	}
 	cache := newBuiltCache(m)
 	for _, want := range []bool{false, true} {
 		toggleQuarantine(t, m, fleettest.ClusterPath(1))
-		cache.buildAll(m.Set())
+		cache.buildAll(m.State())
 		got := false
 		for o := range cache.Snapshot(fleettest.ClusterPath(0)).Objects() {
 			got = got || strings.Contains(string(o.Encoded), "setIdentifier")
@@ -105,7 +105,7 @@ func TestQuarantineLeavesPatterns(t *testing.T) {
 	m := fleettest.Shops(t, fleettest.Chain{Shops: 4, HasTrustDomains: true})
 	cache := newBuiltCache(m)
 	countExclusions := func() (n int) {
-		cache.buildAll(m.Set())
+		cache.buildAll(m.State())
 		for o := range cache.Snapshot(fleettest.DataCenterPath(0)).Objects() {
 			if o.Type.ID == resource.AuthorizationPolicy && strings.Contains(string(o.Encoded), "*.shops.example/") {
 				n += strings.Count(string(o.Encoded), "shop-2.shops.example/")
@@ -121,7 +121,7 @@ func TestQuarantineLeavesPatterns(t *testing.T) {
 	}
 }
 
-// TestQuarantineLeavesNames checks the clusters to which an external name leads, and those that a retention keeps.
+// TestQuarantineLeavesNames checks the clusters to which an external name leads, and those that a draining route keeps.
 func TestQuarantineLeavesNames(t *testing.T) {
 	m := fleettest.Clusters(t, 4)
 	for i, address := range []string{"203.0.113.1", "203.0.113.2"} {
@@ -135,20 +135,20 @@ func TestQuarantineLeavesNames(t *testing.T) {
 		spec.Placements[0].Clusters = fleettest.ClusterRefs(servers...)
 		return spec
 	}
-	inbound := fleettest.InboundSpec(0)
-	inbound.ExternalSupport, inbound.ExternalName = true, "shop.example"
-	m.MustApply(t, append(fleettest.GroupOps(t, 0, place(0, 1, 2)), append(fleettest.ServiceOps(t, 0, 0), fleettest.PutOp(t, fleettest.InboundPath(0, 0), inbound))...)...)
+	service := fleettest.ServiceSpec(0)
+	service.ExternalSupport, service.ExternalName = true, "shop.example"
+	m.MustApply(t, append(fleettest.GroupOps(t, 0, place(0, 1, 2)), append(fleettest.ServiceOps(t, 0, 0), fleettest.PutOp(t, fleettest.ServicePath(0, 0), service))...)...)
 	if err := m.Run(rules.Command{Kind: rules.Acknowledge, Acknowledgments: []intent.ClusterStatus{{Cluster: fleettest.ClusterPath(3), Types: map[string]intent.Acknowledgment{"t": {Version: "v"}}}}}); err != nil {
 		t.Fatal(err)
 	}
 	m.MustApply(t, fleettest.PutOp(t, fleettest.GroupPath(0), place(0, 1)))
 	describe := func() (out []string) {
-		set := m.Set()
-		records, _ := plan.DNSRecords(set, "shop.example")
+		st := m.State()
+		records, _ := plan.DNSRecords(st, "shop.example")
 		out = records[0].Targets
-		for o := range set.List(intent.KindRetention, "") {
-			r := o.Spec.(*intent.RetentionSpec)
-			for _, cluster := range append(set.FormerServers(r), set.RetentionCallers(r)...) {
+		for o := range st.List(intent.KindDrainingRoute, "") {
+			r := o.Spec.(*intent.DrainingRouteSpec)
+			for _, cluster := range append(st.FormerServers(r), st.DrainingRouteCallers(r)...) {
 				out = append(out, cluster.Name())
 			}
 		}

@@ -15,9 +15,9 @@ import (
 )
 
 // randomTransaction returns the operations of a few random writes. There may be none.
-func randomTransaction(t *testing.T, rt *rapid.T, set *state.Set) (ops []intent.Op) {
+func randomTransaction(t *testing.T, rt *rapid.T, st *state.State) (ops []intent.Op) {
 	for range rapid.IntRange(1, 4).Draw(rt, "operations") {
-		ops = append(ops, randomOp(t, rt, set)...)
+		ops = append(ops, randomOp(t, rt, st)...)
 	}
 	return ops
 }
@@ -31,16 +31,16 @@ func drawOne(rt *rapid.T, label string, of ...string) string {
 
 // randomOp returns the operations of a random write. It never deletes a missing object,
 // because that would refuse the whole transaction.
-func randomOp(t *testing.T, rt *rapid.T, set *state.Set) []intent.Op {
+func randomOp(t *testing.T, rt *rapid.T, st *state.State) []intent.Op {
 	remove := func(p intent.Path) []intent.Op {
-		if set.Get(p) == nil {
+		if st.Get(p) == nil {
 			return nil
 		}
 		return []intent.Op{fleettest.RemoveOp(p)}
 	}
 	i := rapid.IntRange(0, 4).Draw(rt, "cluster")
 	n := rapid.IntRange(0, 2).Draw(rt, "number")
-	group, in := fleettest.GroupPath(n), fleettest.InboundPath(n%2, n)
+	group, in := fleettest.GroupPath(n), fleettest.ServicePath(n%2, n)
 	switch rapid.IntRange(0, 20).Draw(rt, "op") {
 	case 20:
 		keys := &intent.KeySetSpec{URI: jwksURI, JWKS: drawOne(rt, "keys", "", `{"keys":[{"kty":"OKP","crv":"Ed25519","x":"11qYAYKxCrfVS_7TyWQHOg7hcvPapiMlrwIaaPcHURo"}]}`), Failure: drawOne(rt, "failure", "", "it is away")}
@@ -54,9 +54,9 @@ func randomOp(t *testing.T, rt *rapid.T, set *state.Set) []intent.Op {
 	case 4, 5:
 		return []intent.Op{randomGroup(t, rt, group)}
 	case 6:
-		return []intent.Op{fleettest.PutOp(t, in.Group()+"/traffic-group-intents/tg", &intent.TrafficGroupSpec{}), fleettest.PutOp(t, in, randomInbound(rt, in, n))}
+		return []intent.Op{fleettest.PutOp(t, in.Group()+"/traffic-group-intents/tg", &intent.TrafficGroupSpec{}), fleettest.PutOp(t, in, randomService(rt, in, n))}
 	case 7:
-		return append(remove(in), fleettest.PutOp(t, in, fleettest.InboundSpec(n)))
+		return append(remove(in), fleettest.PutOp(t, in, fleettest.ServiceSpec(n)))
 	case 8:
 		spec := fleettest.ClientSpec()
 		if rapid.Bool().Draw(rt, "of another group") {
@@ -72,10 +72,10 @@ func randomOp(t *testing.T, rt *rapid.T, set *state.Set) []intent.Op {
 		}
 		return []intent.Op{fleettest.PutOp(t, in+"/clients/c/access-points/ap", spec)}
 	case 10:
-		return remove(rapid.SampledFrom([]intent.Path{in, group, in + "/clients/c", fleettest.IstioResourcePath(n%2, n), outboundPath(n%2, n)}).Draw(rt, "removed"))
+		return remove(rapid.SampledFrom([]intent.Path{in, group, in + "/clients/c", fleettest.IstioResourcePath(n%2, n), externalServicePath(n%2, n)}).Draw(rt, "removed"))
 	case 11: // an object passes from one intent to another
 		was, is := fleettest.IstioResourcePath(n%2, n), fleettest.IstioResourcePath(0, rapid.IntRange(0, 2).Draw(rt, "new intent"))
-		if o := set.Get(was); o != nil && is != was {
+		if o := st.Get(was); o != nil && is != was {
 			moved := *o
 			moved.Path, moved.Metadata = is, intent.Metadata{Name: is.Name()}
 			return []intent.Op{fleettest.RemoveOp(was), {Method: intent.Put, Path: is, Object: &moved}}
@@ -83,25 +83,25 @@ func randomOp(t *testing.T, rt *rapid.T, set *state.Set) []intent.Op {
 	case 14, 15:
 		return []intent.Op{randomRoutingRule(t, rt, in)}
 	case 16, 17:
-		if set.Get(fleettest.ClusterPath(i)) != nil {
+		if st.Get(fleettest.ClusterPath(i)) != nil {
 			return randomGeneratorResult(t, rt, generatorPath(n%2), fleettest.ClusterPath(i))
 		}
 	case 18:
 		return append(remove(generatorPath(n%2)), randomGenerator(t, rt, generatorPath(0)))
 	case 12:
-		return []intent.Op{fleettest.PutOp(t, group+"/traffic-group-intents/tg", &intent.TrafficGroupSpec{}), fleettest.PutOp(t, outboundPath(n%2, n), randomOutbound(rt))}
+		return []intent.Op{fleettest.PutOp(t, group+"/traffic-group-intents/tg", &intent.TrafficGroupSpec{}), fleettest.PutOp(t, externalServicePath(n%2, n), randomExternalService(rt))}
 	case 13: // two of one host
-		one := randomOutbound(rt)
+		one := randomExternalService(rt)
 		two := *one
 		two.Port = 8080
-		tg := outboundPath(0, 0).Parent()
-		return []intent.Op{fleettest.PutOp(t, tg, &intent.TrafficGroupSpec{}), fleettest.PutOp(t, outboundPath(0, 0), one), fleettest.PutOp(t, outboundPath(0, 2), &two)}
+		tg := externalServicePath(0, 0).Parent()
+		return []intent.Op{fleettest.PutOp(t, tg, &intent.TrafficGroupSpec{}), fleettest.PutOp(t, externalServicePath(0, 0), one), fleettest.PutOp(t, externalServicePath(0, 2), &two)}
 	}
 	return []intent.Op{randomIstioResource(t, rt, fleettest.IstioResourcePath(n%2, n))}
 }
 
 // randomRoutingRule returns a rule that splits calls by version and cluster, and may
-// mirror them to another inbound of the group.
+// mirror them to another service of the group.
 func randomRoutingRule(t *testing.T, rt *rapid.T, in intent.Path) intent.Op {
 	spec := &intent.RoutingRuleSpec{}
 	for _, weight := range []int{70, 30} {
@@ -111,13 +111,13 @@ func randomRoutingRule(t *testing.T, rt *rapid.T, in intent.Path) intent.Op {
 		}
 		spec.Split = append(spec.Split, s)
 	}
-	if other := rapid.SampledFrom([]intent.Path{fleettest.InboundPath(0, 0), fleettest.InboundPath(0, 2), fleettest.InboundPath(1, 1)}).Draw(rt, "mirrored"); other.Group() == in.Group() && other != in {
+	if other := rapid.SampledFrom([]intent.Path{fleettest.ServicePath(0, 0), fleettest.ServicePath(0, 2), fleettest.ServicePath(1, 1)}).Draw(rt, "mirrored"); other.Group() == in.Group() && other != in {
 		spec.Mirror = &routing.Mirror{Inbound: other.Name()}
 	}
 	return fleettest.PutOp(t, in+"/routing-rules/r", spec)
 }
 
-func outboundPath(group, n int) intent.Path {
+func externalServicePath(group, n int) intent.Path {
 	return fleettest.GroupPath(group) + intent.Path(fmt.Sprintf("/traffic-group-intents/tg/outbound-intents/o%d", n))
 }
 
@@ -219,19 +219,19 @@ func randomGeneratorResult(t *testing.T, rt *rapid.T, generator, cluster intent.
 	return []intent.Op{randomGenerator(t, rt, generator), fleettest.PutOp(t, intent.GeneratorResultPath(generator, cluster), spec)}
 }
 
-// randomInbound returns an inbound that may describe the same service as others, or share
+// randomService returns a service intent that may describe the same service as others, or share
 // its service name or its pods with them.
-func randomInbound(rt *rapid.T, in intent.Path, n int) *intent.InboundSpec {
-	spec := fleettest.InboundSpec(n)
+func randomService(rt *rapid.T, in intent.Path, n int) *intent.ServiceSpec {
+	spec := fleettest.ServiceSpec(n)
 	if rapid.Bool().Draw(rt, "same service") {
-		spec = fleettest.InboundSpec(0)
+		spec = fleettest.ServiceSpec(0)
 		spec.Ports = []intent.ServicePort{{Port: 9000 + n, Protocol: "TCP"}}
 		spec.Headless = rapid.Bool().Draw(rt, "headless")
 		setExposure(rt, spec)
 		return spec
 	}
 	if rapid.Bool().Draw(rt, "shared service name") {
-		spec = fleettest.InboundSpec(0)
+		spec = fleettest.ServiceSpec(0)
 		spec.GlobalName = in.Name() + "." + in.Group().Name() + ".example"
 	}
 	switch drawOne(rt, "mesh", "", "no sidecar", "none") {
@@ -255,9 +255,9 @@ func randomInbound(rt *rapid.T, in intent.Path, n int) *intent.InboundSpec {
 	return spec
 }
 
-// randomOutbound returns an outbound for one of two hosts, so that some share one.
-func randomOutbound(rt *rapid.T) *intent.OutboundSpec {
-	o := &intent.OutboundSpec{
+// randomExternalService returns an external service for one of two hosts, so that some share one.
+func randomExternalService(rt *rapid.T) *intent.ExternalServiceSpec {
+	o := &intent.ExternalServiceSpec{
 		App: drawOne(rt, "calling app", "server", "client"), AppLabel: "app=" + drawOne(rt, "calling label", "web", "job"),
 		ExternalServiceName: drawOne(rt, "external host", "a.example", "b.example"),
 		Port:                rapid.SampledFrom([]int{80, 443, 5432}).Draw(rt, "external port"),
@@ -272,17 +272,17 @@ func randomOutbound(rt *rapid.T) *intent.OutboundSpec {
 	}
 	switch drawOne(rt, "external TLS", "", "none", "simple", "mutual") {
 	case "none":
-		o.TLS = &intent.OutboundTLS{Mode: intent.TLSNone}
+		o.TLS = &intent.ExternalServiceTLS{Mode: intent.TLSNone}
 	case "simple":
-		o.TLS = &intent.OutboundTLS{}
+		o.TLS = &intent.ExternalServiceTLS{}
 	case "mutual":
-		o.TLS = &intent.OutboundTLS{Mode: intent.TLSMutual, CredentialName: "partner"}
+		o.TLS = &intent.ExternalServiceTLS{Mode: intent.TLSMutual, CredentialName: "partner"}
 	}
 	return o
 }
 
 // setExposure chooses whether and how external clients reach a service.
-func setExposure(rt *rapid.T, in *intent.InboundSpec) {
+func setExposure(rt *rapid.T, in *intent.ServiceSpec) {
 	in.ExternalSupport = drawOne(rt, "external", "yes", "no") == "yes"
 	in.ExternalName = drawOne(rt, "external name", "", "x.example", "y.example")
 	switch drawOne(rt, "certificates", "none", "named", "given", "mutual") {

@@ -15,26 +15,26 @@ import (
 // again.
 const maxRound = 20 * time.Millisecond
 
-// refresh brings all built clusters up to a Set. Then it builds missing ones, watched
+// refresh brings all built clusters up to a State. Then it builds missing ones, watched
 // clusters first. It reports whether some are still missing.
-func (c *Cache) refresh(set *state.Set) (more bool) {
+func (c *Cache) refresh(st *state.State) (more bool) {
 	started := time.Now()
 	for _, cluster := range c.evictIdle(started) {
 		delete(c.built.snapshots, cluster)
 	}
 	inOldSet := c.inSet
-	if set != c.built.set {
+	if st != c.built.state {
 		c.inSet = &sharedCache{}
 	}
 	u := &stateUpdate{
 		builtState: c.built, changed: map[intent.Path]struct{}{},
-		old:  &builder{set: c.built.set, pool: c.pool, shared: &c.shared, sharedInSet: inOldSet, log: c.config.Logger},
-		next: &builder{set: set, pool: c.pool, shared: &c.shared, sharedInSet: c.inSet, log: c.config.Logger},
+		old:  &builder{state: c.built.state, pool: c.pool, shared: &c.shared, sharedInState: inOldSet, log: c.config.Logger},
+		next: &builder{state: st, pool: c.pool, shared: &c.shared, sharedInState: c.inSet, log: c.config.Logger},
 	}
 	scope := "clusters"
-	if set != c.built.set {
+	if st != c.built.state {
 		scope = u.catchUp(c.config.Source)
-		c.built.set = set
+		c.built.state = st
 		u.trace.end(u)
 		c.publish(u) // a change does not wait for missing clusters
 	}
@@ -52,14 +52,14 @@ func (c *Cache) refresh(set *state.Set) (more bool) {
 	c.metrics.cached.Set(float64(len(u.snapshots)))
 	c.metrics.objects.Set(float64(u.objects))
 	c.metrics.problems.Set(float64(u.problems))
-	c.metrics.revision.Set(float64(set.Revision()))
+	c.metrics.revision.Set(float64(st.Revision()))
 	return more
 }
 
 // catchUp applies the changes since the last update, or rebuilds everything if the
 // store no longer knows them.
 func (u *stateUpdate) catchUp(source Source) (scope string) {
-	if old := u.old.set; old != nil && u.next.set.Revision() >= old.Revision() {
+	if old := u.old.state; old != nil && u.next.state.Revision() >= old.Revision() {
 		if transactions, ok := source.Since(old.Revision()); ok {
 			u.trace = startBuildTrace(transactions)
 			u.applyChanges(affected.ChangesOf(transactions))
@@ -120,7 +120,7 @@ func (c *Cache) publish(u *stateUpdate) {
 	}
 	c.metrics.rebuilt.Add(float64(len(u.changed)))
 	clear(u.changed)
-	c.revision.Store(uint64(u.set.Revision()))
+	c.revision.Store(uint64(u.state.Revision()))
 	c.complete.Store(len(u.unbuilt) == 0)
 	c.ready.Store(true)
 	close(c.advanced)
@@ -155,7 +155,7 @@ func (c *Cache) Run(ctx context.Context) error {
 	defer evict.Stop()
 	for ctx.Err() == nil {
 		changed := c.config.Source.Changed()
-		if c.refresh(c.config.Source.Set()) {
+		if c.refresh(c.config.Source.State()) {
 			continue
 		}
 		select {

@@ -29,11 +29,11 @@ func TestScopeFollowsClusters(t *testing.T) {
 				}
 				return fleettest.PutOp(t, fleettest.ClusterPath(i), spec, labels...)
 			}
-			m, in := fleettest.NewMemoryStore(), fleettest.InboundPath(0, 0)
+			m, in := fleettest.NewMemoryStore(), fleettest.ServicePath(0, 0)
 			m.MustApply(t, move(0, "a"), move(1, "b"), move(2, "a"), move(3, "a"))
 			m.MustApply(t, fleettest.GroupOps(t, 0, &intent.GroupSpec{Namespace: "shop", Placements: []intent.Placement{{App: "server", Clusters: fleettest.ClusterRefs(0, 1)}}})...)
 			m.MustApply(t, fleettest.GroupOps(t, 1, &intent.GroupSpec{Namespace: "tills", SidecarScope: true, Placements: []intent.Placement{{App: "client", Clusters: fleettest.ClusterRefs(2, 3)}}})...)
-			service, client := fleettest.InboundSpec(0), fleettest.ClientSpec()
+			service, client := fleettest.ServiceSpec(0), fleettest.ClientSpec()
 			service.Scope, client.Group = scope, &intent.GroupRef{Project: "p", CompositeApp: "ca", Version: "v1", Group: "g1"}
 			m.MustApply(t, fleettest.PutOp(t, in, service), fleettest.PutOp(t, in+"/clients/c", client))
 			cache := newBuiltCache(m)
@@ -50,14 +50,14 @@ func TestScopeFollowsClusters(t *testing.T) {
 				{"so does the server, which they don't share", move(1, ""), ""},
 				{"the server gets one", move(1, "a"), "c1 c2"},
 			} {
-				before := snapshotsOf(m.Set(), cache)
+				before := snapshotsOf(m.State(), cache)
 				m.MustApply(t, step.op)
-				cache.buildAll(m.Set())
-				if diff := cmp.Diff(versionsOf(m.Set(), newBuiltCache(m)), versionsOf(m.Set(), cache)); diff != "" {
+				cache.buildAll(m.State())
+				if diff := cmp.Diff(versionsOf(m.State(), newBuiltCache(m)), versionsOf(m.State(), cache)); diff != "" {
 					t.Fatalf("%s (-built anew +updated):\n%s", step.name, diff)
 				}
 				var changed []string
-				after := snapshotsOf(m.Set(), cache)
+				after := snapshotsOf(m.State(), cache)
 				for _, cluster := range slices.Sorted(maps.Keys(after)) {
 					if before[cluster] != after[cluster] {
 						changed = append(changed, cluster.Name())

@@ -96,7 +96,7 @@ func (s *Snapshot) ObjectsOf(p intent.Path) []*resource.Resource {
 			take(made.owner(), other)
 		}
 	}
-	for unit, made := range s.unitsBelow(intent.RetentionsPath) {
+	for unit, made := range s.unitsBelow(intent.DrainingRoutesPath) {
 		take(unit, made)
 	}
 	return out
@@ -131,11 +131,11 @@ func (s *Snapshot) unitsBelow(p intent.Path) iter.Seq2[intent.Path, unitOutput] 
 }
 
 // Warnings lists the legal but unwise settings of the intents that concern the cluster.
-func (s *Snapshot) Warnings(set *state.Set) []plan.Problem {
+func (s *Snapshot) Warnings(st *state.State) []plan.Problem {
 	var out []plan.Problem
 	for unit := range s.unitsBelow("") {
-		if o := set.Get(unit); o != nil {
-			out = append(out, lint.UnitWarnings(set, o)...)
+		if o := st.Get(unit); o != nil {
+			out = append(out, lint.UnitWarnings(st, o)...)
 		}
 	}
 	plan.SortProblems(out)

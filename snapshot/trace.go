@@ -55,7 +55,7 @@ func (b buildTrace) context() trace.SpanContext {
 func (b buildTrace) end(u *stateUpdate) {
 	for _, span := range b {
 		span.SetAttributes(
-			attribute.Int64("meshwright.revision", int64(u.set.Revision())),
+			attribute.Int64("meshwright.revision", int64(u.state.Revision())),
 			attribute.Int64("meshwright.intents_built", u.old.generatedCount.Load()+u.next.generatedCount.Load()),
 			attribute.Int("meshwright.clusters_changed", len(u.changed)))
 		span.End()

@@ -12,7 +12,7 @@ import (
 
 // builtState is the result of the last update.
 type builtState struct {
-	set       *state.Set                // nil before the first build
+	state     *state.State              // nil before the first build
 	snapshots map[intent.Path]*Snapshot // of clusters that are, or were just, watched
 	summaries map[intent.Path]*Summary  // of all clusters that are built
 	unbuilt   map[intent.Path]struct{}  // clusters that have no summary yet
@@ -20,21 +20,21 @@ type builtState struct {
 	problems  int
 }
 
-// stateUpdate moves the state from one Set to the next.
+// stateUpdate moves the state from one State to the next.
 type stateUpdate struct {
 	*builtState
-	old, next *builder                 // from the Set of the last update, and from the new one
+	old, next *builder                 // from the State of the last update, and from the new one
 	changed   map[intent.Path]struct{} // clusters to publish
 	trace     buildTrace
 }
 
-// applyChanges brings all built clusters up to the next Set. It generates only the
+// applyChanges brings all built clusters up to the next State. It generates only the
 // units that the changes concern.
 func (u *stateUpdate) applyChanges(changes []state.Change) {
 	if len(changes) == 0 {
 		return
 	}
-	for _, stage := range diff.New(u.old.set, u.next.set, changes).Stages() {
+	for _, stage := range diff.New(u.old.state, u.next.state, changes).Stages() {
 		u.applyStage(stage)
 	}
 }
@@ -97,7 +97,7 @@ func (u *stateUpdate) rebuildUnit(stage *diff.Diff, path intent.Path) []rebuild 
 
 // applyDelta applies a delta to the snapshot or the summary of a cluster.
 func (u *stateUpdate) applyDelta(cluster intent.Path, d clusterDelta) {
-	record := u.next.set.ForCluster(cluster).Get(cluster)
+	record := u.next.state.ForCluster(cluster).Get(cluster)
 	if record == nil {
 		u.removeCluster(cluster)
 		return
@@ -114,11 +114,11 @@ func (u *stateUpdate) applyDelta(cluster intent.Path, d clusterDelta) {
 	if snap == nil {
 		next := &Summary{Cluster: cluster, Revision: was.Revision, Delivery: delivery, viewSummary: u.next.pool.nextSummary(was.viewSummary, d)}
 		if !next.hasSameContent(was) {
-			next.Revision = u.next.set.Revision()
+			next.Revision = u.next.state.Revision()
 		}
 		u.setSummary(cluster, next)
 	} else {
-		next := newSnapshot(record, u.next.set.Revision(), u.next.pool.nextView(snap.view, d))
+		next := newSnapshot(record, u.next.state.Revision(), u.next.pool.nextView(snap.view, d))
 		next.BuildSpan = u.trace.context()
 		if next.Summary().hasSameContent(was) {
 			next.Revision, next.BuildSpan = snap.Revision, snap.BuildSpan
@@ -128,13 +128,13 @@ func (u *stateUpdate) applyDelta(cluster intent.Path, d clusterDelta) {
 	}
 }
 
-// rebuildAll brings the state up to the next Set when the changes are unknown. Watched
+// rebuildAll brings the state up to the next State when the changes are unknown. Watched
 // clusters keep the resource sets that are still the same, so that their istiods get
 // nothing. The others are built again later.
 func (u *stateUpdate) rebuildAll() {
 	for cluster := range u.summaries {
 		switch snap := u.snapshots[cluster]; {
-		case u.next.set.Get(cluster) == nil:
+		case u.next.state.Get(cluster) == nil:
 			u.removeCluster(cluster)
 		case snap == nil:
 			u.setSummary(cluster, nil)
@@ -143,7 +143,7 @@ func (u *stateUpdate) rebuildAll() {
 		}
 	}
 	clear(u.unbuilt)
-	for o := range u.next.set.List(intent.KindCluster, "") {
+	for o := range u.next.state.List(intent.KindCluster, "") {
 		if u.summaries[o.Path] == nil {
 			u.unbuilt[o.Path] = struct{}{}
 		}
@@ -152,14 +152,14 @@ func (u *stateUpdate) rebuildAll() {
 
 // regenerate generates all units of a cluster again and returns the differences.
 func (u *stateUpdate) regenerate(snap *Snapshot) clusterDelta {
-	set := u.next.set.ForCluster(snap.Cluster)
-	is := plan.ClusterUnits(set, snap.Cluster)
+	st := u.next.state.ForCluster(snap.Cluster)
+	is := plan.ClusterUnits(st, snap.Cluster)
 	units := sorted.Unique(slices.Concat(is, snap.units.Keys()))
 	made := make([]unitOutput, len(units))
 	forEach(len(units), maxWorkers(), func(i int) {
 		if _, concerned := slices.BinarySearch(is, units[i]); concerned {
 			last, _ := snap.units.Get(units[i])
-			made[i], _ = u.next.generate(set, set.Get(units[i]), set.Get(snap.Cluster), plan.AllParts, last, true)
+			made[i], _ = u.next.generate(st, st.Get(units[i]), st.Get(snap.Cluster), plan.AllParts, last, true)
 		}
 	})
 	var d clusterDelta

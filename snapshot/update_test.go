@@ -26,8 +26,8 @@ func TestWriteRebuildsOnlyAffectedClusters(t *testing.T) {
 	const clusters = 30
 	m := largeFleet(t, 10*3*clusters, clusters)
 	cache := newBuiltCache(m)
-	in := fleettest.InboundPath(7, 3)
-	policy := fleettest.InboundSpec(3)
+	in := fleettest.ServicePath(7, 3)
+	policy := fleettest.ServiceSpec(3)
 	policy.TrafficPolicy = &routing.TrafficPolicy{CircuitBreaking: &routing.CircuitBreaking{MaxConnections: 9}}
 	moved := fleettest.ClusterSpec(7)
 	moved.Gateways[0].Addresses = []string{"10.99.99.99"}
@@ -41,18 +41,18 @@ func TestWriteRebuildsOnlyAffectedClusters(t *testing.T) {
 	}{
 		{"an access point", fleettest.PutOp(t, in+"/clients/c/access-points/ap", fleettest.AccessPointSpec("POST")), []string{"edge/c7"}, 2},
 		{"a traffic policy", fleettest.PutOp(t, in, policy), []string{"edge/c7", "edge/c8"}, 2},
-		{"a deleted service", fleettest.RemoveOp(fleettest.InboundPath(7, 4)), []string{"edge/c7", "edge/c8"}, 0},
+		{"a deleted service", fleettest.RemoveOp(fleettest.ServicePath(7, 4)), []string{"edge/c7", "edge/c8"}, 0},
 		{"a changed gateway address", fleettest.PutOp(t, fleettest.ClusterPath(7), moved), []string{"edge/c8"}, 40},
 		{"a removed gateway", fleettest.PutOp(t, fleettest.ClusterPath(7), removed), []string{"edge/c7", "edge/c8"}, 40},
 		{"cluster labels", fleettest.PutOp(t, fleettest.ClusterPath(9), fleettest.ClusterSpec(9), "tier", "shop"), nil, 0},
 		{"a new cluster", fleettest.PutOp(t, fleettest.ClusterPath(clusters), fleettest.ClusterSpec(clusters)), []string{fmt.Sprint("edge/c", clusters)}, 0},
 	} {
-		before := snapshotsOf(m.Set(), cache)
+		before := snapshotsOf(m.State(), cache)
 		counted := counters(t, cache.metrics)
 		m.MustApply(t, test.op)
-		cache.buildAll(m.Set())
+		cache.buildAll(m.State())
 		var got []string
-		for cluster, snap := range snapshotsOf(m.Set(), cache) {
+		for cluster, snap := range snapshotsOf(m.State(), cache) {
 			if before[cluster] != snap {
 				got = append(got, cluster.ClusterName())
 			}
@@ -72,9 +72,9 @@ func TestWriteRebuildsOnlyAffectedClusters(t *testing.T) {
 }
 
 // snapshotsOf returns the snapshots of all clusters.
-func snapshotsOf(set *state.Set, cache *Cache) map[intent.Path]*Snapshot {
+func snapshotsOf(st *state.State, cache *Cache) map[intent.Path]*Snapshot {
 	out := map[intent.Path]*Snapshot{}
-	for cluster := range set.List(intent.KindCluster, "") {
+	for cluster := range st.List(intent.KindCluster, "") {
 		out[cluster.Path] = cache.Snapshot(cluster.Path)
 	}
 	return out
@@ -98,11 +98,11 @@ func TestWriteChangesOnlyAffectedTypes(t *testing.T) {
 		m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(cluster), spec))
 	}
 	cache := newBuiltCache(m)
-	before := versionsOf(m.Set(), cache)
+	before := versionsOf(m.State(), cache)
 	for _, test := range typeChangeTests(t) {
 		m.MustApply(t, test.op)
-		cache.buildAll(m.Set())
-		after := versionsOf(m.Set(), cache)
+		cache.buildAll(m.State())
+		after := versionsOf(m.State(), cache)
 		var got []string
 		for is, version := range after {
 			if before[is] != version {
@@ -127,18 +127,18 @@ type typeChangeTest struct {
 // typeChangeTests returns writes in group 7, which runs on cluster 7 and is called from
 // cluster 8. Each write builds on the ones before it.
 func typeChangeTests(t *testing.T) []typeChangeTest {
-	in, tg := fleettest.InboundPath(7, 3), fleettest.InboundPath(7, 3).Parent()
+	in, tg := fleettest.ServicePath(7, 3), fleettest.ServicePath(7, 3).Parent()
 	rule := &intent.RoutingRuleSpec{Split: []routing.Split{{Weight: 100, Version: &routing.Version{Labels: map[string]string{"version": "v1"}}}}}
 	denied := fleettest.AccessPointSpec("GET")
 	denied.Action = intent.Deny
-	tokens := fleettest.InboundSpec(3)
+	tokens := fleettest.ServiceSpec(3)
 	tokens.JWT = []intent.JWTRule{{Issuer: "i", JWKSURI: "https://i.example/keys"}}
 	exposed := *tokens
 	exposed.ExternalSupport, exposed.ExternalName = true, "svc3.example.com"
-	withoutMesh, headless := fleettest.InboundSpec(5), fleettest.InboundSpec(6)
+	withoutMesh, headless := fleettest.ServiceSpec(5), fleettest.ServiceSpec(6)
 	withoutMesh.ServiceMesh = "none"
 	headless.Headless, headless.TargetPort = true, 80
-	api := &intent.OutboundSpec{App: "client", ExternalServiceName: "api.example.com", Port: 443, Protocol: "TLS"}
+	api := &intent.ExternalServiceSpec{App: "client", ExternalServiceName: "api.example.com", Port: 443, Protocol: "TLS"}
 	through := *api
 	through.EgressGateway = true
 	scoped, spread := fleettest.GroupSpec("ns7", 7, 8), fleettest.GroupSpec("ns7", 7, 8)
@@ -158,10 +158,10 @@ func typeChangeTests(t *testing.T) []typeChangeTest {
 		{"a DENY access point", fleettest.PutOp(t, in+"/clients/c/access-points/never", denied), on("c7", "AuthorizationPolicy")},
 		{"accepted tokens", fleettest.PutOp(t, in, tokens), on("c7", "RequestAuthentication")},
 		{"external clients", fleettest.PutOp(t, in, &exposed), on("c7", "AuthorizationPolicy", "Gateway", "VirtualService")},
-		{"no mesh", fleettest.PutOp(t, fleettest.InboundPath(7, 5), withoutMesh), slices.Concat(
+		{"no mesh", fleettest.PutOp(t, fleettest.ServicePath(7, 5), withoutMesh), slices.Concat(
 			on("c7", "AuthorizationPolicy", "DestinationRule", "Gateway", "NetworkPolicy", "PeerAuthentication", "Service", "ServiceEntry"),
 			on("c8", "DestinationRule", "EndpointSlice", "Service", "ServiceEntry", "VirtualService"))},
-		{"headless", fleettest.PutOp(t, fleettest.InboundPath(7, 6), headless), on("c7", "ServiceEntry")},
+		{"headless", fleettest.PutOp(t, fleettest.ServicePath(7, 6), headless), on("c7", "ServiceEntry")},
 		{"an outbound", fleettest.PutOp(t, tg+"/outbound-intents/o", api), on("c8", "ServiceEntry")},
 		{"an outbound through the egress gateway", fleettest.PutOp(t, tg+"/outbound-intents/o", &through), on("c8", "AuthorizationPolicy", "DestinationRule", "Gateway", "ServiceEntry", "VirtualService")},
 		{"a deleted outbound", fleettest.RemoveOp(tg + "/outbound-intents/o"), on("c8", "AuthorizationPolicy", "DestinationRule", "Gateway", "ServiceEntry", "VirtualService")},
@@ -169,7 +169,7 @@ func typeChangeTests(t *testing.T) []typeChangeTest {
 		{"a deleted Istio resource", fleettest.RemoveOp(tg + "/istio-resources/r"), on("c2", "VirtualService")},
 		{"a Sidecar", fleettest.PutOp(t, fleettest.GroupPath(7), scoped), slices.Concat(on("c7", "Sidecar"), on("c8", "Sidecar"))},
 		{"another cluster for clients", fleettest.PutOp(t, fleettest.GroupPath(7), spread), on("c2", "DestinationRule", "EndpointSlice", "Namespace", "Service", "ServiceEntry", "Sidecar", "VirtualService")},
-		{"a deleted service", fleettest.RemoveOp(fleettest.InboundPath(7, 4)), slices.Concat(
+		{"a deleted service", fleettest.RemoveOp(fleettest.ServicePath(7, 4)), slices.Concat(
 			on("c2", "DestinationRule", "ServiceEntry", "Sidecar", "VirtualService"),
 			on("c7", "AuthorizationPolicy", "DestinationRule", "Gateway", "PeerAuthentication", "ServiceEntry"),
 			on("c8", "DestinationRule", "ServiceEntry", "Sidecar", "VirtualService"))},
@@ -177,9 +177,9 @@ func typeChangeTests(t *testing.T) []typeChangeTest {
 }
 
 // versionsOf returns the versions of all types of all clusters, by "cluster Kind".
-func versionsOf(set *state.Set, cache *Cache) map[string]string {
+func versionsOf(st *state.State, cache *Cache) map[string]string {
 	out := map[string]string{}
-	for cluster := range set.List(intent.KindCluster, "") {
+	for cluster := range st.List(intent.KindCluster, "") {
 		snap := cache.Snapshot(cluster.Path)
 		for id := range resource.TypeCount {
 			if id != resource.KubernetesGateway { // its kind is also that of an Istio type
@@ -190,14 +190,14 @@ func versionsOf(set *state.Set, cache *Cache) map[string]string {
 	return out
 }
 
-// TestMirrorFollowsReachability checks that calls are mirrored to another inbound only
+// TestMirrorFollowsReachability checks that calls are mirrored to another service only
 // while their callers are its clients and can reach it, whichever change decides that.
 func TestMirrorFollowsReachability(t *testing.T) {
 	m := fleettest.Fleet(t, 3) // in0 is served on c0 and called on c1
-	mirrored, other := fleettest.InboundPath(0, 0), fleettest.InboundPath(0, 2)
+	mirrored, other := fleettest.ServicePath(0, 0), fleettest.ServicePath(0, 2)
 	spec := fleettest.GroupSpec("shop", 0, 1)
 	spec.Placements = append(spec.Placements, intent.Placement{App: "other", Clusters: []intent.ClusterRef{{ClusterProvider: "edge", Cluster: "c2"}}})
-	in := fleettest.InboundSpec(2)
+	in := fleettest.ServiceSpec(2)
 	in.App = "other"
 	m.MustApply(t, fleettest.PutOp(t, fleettest.GroupPath(0), spec))
 	m.MustApply(t, fleettest.PutOp(t, other, in))
@@ -233,7 +233,7 @@ func TestMirrorFollowsReachability(t *testing.T) {
 		{[]intent.Op{fleettest.RemoveOp(other + "/clients/c")}, false},
 	} {
 		old, next, changes := m.MustChange(t, step.ops...)
-		cache.buildAll(m.Set())
+		cache.buildAll(m.State())
 		if isMirrored() != step.want {
 			t.Errorf("after %s, calls are mirrored: %v", step.ops[0].Path, !step.want)
 		}
@@ -265,7 +265,7 @@ func TestSharedNamespaceHasOneOwner(t *testing.T) {
 		if len(ops) > 0 {
 			m.MustApply(t, ops...)
 		}
-		cache.buildAll(m.Set())
+		cache.buildAll(m.State())
 		fresh := newBuiltCache(m)
 		if diff := cmp.Diff(describeSnapshot(fresh.Snapshot(fleettest.ClusterPath(0))), describeSnapshot(cache.Snapshot(fleettest.ClusterPath(0)))); diff != "" {
 			t.Errorf("%s (-built at once +kept current):\n%s", what, diff)
@@ -301,7 +301,7 @@ func TestSidecarFollowsOtherGroups(t *testing.T) {
 	m.MustApply(t, append([]intent.Op{fleettest.PutOp(t, fleettest.GroupPath(2)+"/traffic-group-intents/tg", &intent.TrafficGroupSpec{})}, fleettest.ServiceOps(t, 2, 2)...)...)
 	cache := newWatchedCache(m)
 	hosts := func() []any {
-		cache.buildAll(m.Set())
+		cache.buildAll(m.State())
 		for o := range cache.Snapshot(fleettest.ClusterPath(0)).Resources(resource.Sidecar).All() {
 			manifest, err := o.Manifest()
 			if err != nil {
@@ -317,7 +317,7 @@ func TestSidecarFollowsOtherGroups(t *testing.T) {
 	}
 	client := fleettest.ClientSpec()
 	client.Group = &intent.GroupRef{Project: "p", CompositeApp: "ca", Version: "v1", Group: "g1"}
-	m.MustApply(t, fleettest.PutOp(t, fleettest.InboundPath(2, 2)+"/clients/c", client))
+	m.MustApply(t, fleettest.PutOp(t, fleettest.ServicePath(2, 2)+"/clients/c", client))
 	want = []any{"*/svc0.shop.mesh.internal", "./svc0.shop.svc.cluster.local", "./svc2.bank.mesh.internal", "./svc2.bank.svc.cluster.local", "istio-system/*"}
 	if diff := cmp.Diff(want, hosts()); diff != "" {
 		t.Errorf("with a client of another group (-want +got):\n%s", diff)
@@ -359,10 +359,10 @@ func TestPatternFollowsClusters(t *testing.T) {
 		{"a new exclusion", put(other, "a.b.shops.example"), true},
 		{"a shop that does not match", put(fleettest.ShopPath(7), "shop.example", "tier", "shop"), true},
 	} {
-		before := snapshotsOf(m.Set(), cache)
+		before := snapshotsOf(m.State(), cache)
 		m.MustApply(t, step.op)
-		cache.buildAll(m.Set())
-		for cluster, snap := range snapshotsOf(m.Set(), cache) {
+		cache.buildAll(m.State())
+		for cluster, snap := range snapshotsOf(m.State(), cache) {
 			want := step.isChange && strings.HasPrefix(cluster.Name(), "dc-")
 			if got := before[cluster] != snap; got != want && cluster != step.op.Path {
 				t.Errorf("%s: %s has a new snapshot: %t, want %t", step.write, cluster.ClusterName(), got, want)

@@ -22,13 +22,13 @@ func TestViewsAreShared(t *testing.T) {
 	cache.Watch(fleettest.ClusterPath(1))
 	build := func() float64 {
 		before := counters(t, cache.metrics)["meshwright_snapshot_intents_built_total"]
-		cache.buildAll(m.Set())
+		cache.buildAll(m.State())
 		return counters(t, cache.metrics)["meshwright_snapshot_intents_built_total"] - before
 	}
 	build()
-	inbound := fleettest.InboundSpec(0)
-	inbound.Port++
-	m.MustApply(t, fleettest.PutOp(t, fleettest.InboundPath(0, 0), inbound))
+	service := fleettest.ServiceSpec(0)
+	service.Port++
+	m.MustApply(t, fleettest.PutOp(t, fleettest.ServicePath(0, 0), service))
 	if n := build(); n != 3 {
 		t.Errorf("the change was generated %v times, want once for the server, and before and after it for the shops", n)
 	}

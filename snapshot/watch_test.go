@@ -16,8 +16,8 @@ func TestOnlyWatchedClustersHaveSnapshots(t *testing.T) {
 	cache.config.IdleTimeout = 0
 	check := func(when string, kept bool) {
 		t.Helper()
-		cache.buildAll(m.Set())
-		snap, summary, built := cache.Snapshot(fleettest.ClusterPath(0)), cache.Summary(fleettest.ClusterPath(0)), cache.Build(m.Set(), fleettest.ClusterPath(0))
+		cache.buildAll(m.State())
+		snap, summary, built := cache.Snapshot(fleettest.ClusterPath(0)), cache.Summary(fleettest.ClusterPath(0)), cache.Build(m.State(), fleettest.ClusterPath(0))
 		if (snap != nil) != kept {
 			t.Errorf("%s: there is a snapshot: %v", when, snap != nil)
 		}
@@ -41,7 +41,7 @@ func TestOnlyWatchedClustersHaveSnapshots(t *testing.T) {
 	}
 	w.Stop()
 	check("not watched any more", false)
-	m.MustApply(t, fleettest.PutOp(t, fleettest.InboundPath(0, 0)+"/clients/c/access-points/ap", fleettest.AccessPointSpec("POST")))
+	m.MustApply(t, fleettest.PutOp(t, fleettest.ServicePath(0, 0)+"/clients/c/access-points/ap", fleettest.AccessPointSpec("POST")))
 	check("after a change", false)
 
 	cache.config.IdleTimeout = 1 << 62 // forever

@@ -17,7 +17,7 @@ import (
 // hubFlags returns the flags of a hub that serves agents.
 func hubFlags(t testing.TB) []string {
 	t.Helper()
-	authority := accesstest.NewAuthority(t)
+	authority := accesstest.NewCA(t)
 	cert, key := authority.ServerFiles()
 	return []string{"--xds-cert", cert, "--xds-key", key}
 }

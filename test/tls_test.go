@@ -18,7 +18,7 @@ import (
 func TestTLS(t *testing.T) {
 	t.Parallel()
 	const name = "shop-1.edge.example"
-	old, renewed := accesstest.NewAuthority(t), accesstest.NewAuthority(t)
+	old, renewed := accesstest.NewCA(t), accesstest.NewCA(t)
 	cert, key := old.ServerFiles(name)
 	h := meshwright.Start(t, "--xds-cert", cert, "--xds-key", key)
 	h.Run(t, "", "apply", "-f", exampleFile)
@@ -47,7 +47,7 @@ func TestTLS(t *testing.T) {
 func TestIstiodNeedsPermission(t *testing.T) {
 	t.Parallel()
 	const name = "shop-1.edge.example"
-	authority := accesstest.NewAuthority(t)
+	authority := accesstest.NewCA(t)
 	cert, key := authority.ServerFiles(name)
 	h := meshwright.Start(t, "--xds-cert", cert, "--xds-key", key, "--xds-client-ca", authority.CAFile)
 	h.Run(t, "", "apply", "-f", exampleFile)

@@ -17,8 +17,8 @@ const (
 	selectorSchema = `{"type": "object", "minProperties": 1, "additionalProperties": {"type": "string"}, "description": "Selects the clusters that have all of these labels."}`
 )
 
-// expandChoice replaces the names of clusters with references, and labels with a selector.
-func (d *decoder) expandChoice(at string, fields map[string]any) {
+// expandSelector replaces the names of clusters with references, and labels with a selector.
+func (d *decoder) expandSelector(at string, fields map[string]any) {
 	clusters := listOf(fields["clusters"])
 	for i, cluster := range clusters {
 		if mapOf(cluster)["clusterLabel"] != nil {
@@ -42,8 +42,8 @@ func (d *decoder) expandChoice(at string, fields map[string]any) {
 	}
 }
 
-// shortenChoice is the inverse of expandChoice.
-func shortenChoice(fields map[string]any) {
+// shortenSelector is the inverse of expandSelector.
+func shortenSelector(fields map[string]any) {
 	clusters := listOf(fields["clusters"])
 	for i, cluster := range clusters {
 		if ref := mapOf(cluster); ref["clusterLabel"] == nil {
@@ -57,21 +57,21 @@ func shortenChoice(fields map[string]any) {
 
 // expandIstioResource moves clusters and selector into the choice of clusters.
 func expandIstioResource(d *draft) {
-	choice := map[string]any{}
+	selector := map[string]any{}
 	for _, name := range []string{"clusters", "selector"} {
 		if value, isPresent := take(d.Spec, name); isPresent {
-			choice[name] = value
+			selector[name] = value
 		}
 	}
-	d.expandChoice(d.at, choice)
-	d.Spec["clusters"] = choice
+	d.expandSelector(d.at, selector)
+	d.Spec["clusters"] = selector
 	d.sources["/spec/clusters"], d.sources["/spec/clusters/selector/matchLabels"] = d.at, d.at+"/selector"
 }
 
 func shortenIstioResource(_ intent.Path, spec map[string]any) {
-	choice, _ := take(spec, "clusters")
-	shortenChoice(mapOf(choice))
-	for name, value := range mapOf(choice) {
+	selector, _ := take(spec, "clusters")
+	shortenSelector(mapOf(selector))
+	for name, value := range mapOf(selector) {
 		spec[name] = value
 	}
 }

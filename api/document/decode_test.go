@@ -67,7 +67,7 @@ func FuzzDecode(f *testing.F) {
 		}
 		byPath := func(ops []intent.Op) (all []*intent.Object) {
 			for _, op := range ops {
-				if in, ok := op.Object.Spec.(*intent.InboundSpec); ok && in.Authorization == "" {
+				if in, ok := op.Object.Spec.(*intent.ServiceSpec); ok && in.Authorization == "" {
 					in.Authorization = intent.AuthorizeClients // as the store does
 				}
 				if !slices.ContainsFunc(all, func(o *intent.Object) bool { return o.Path == op.Path }) {

@@ -63,20 +63,20 @@ func parse(text string) (ops []intent.Op, err error) {
 }
 
 // apply returns an empty store after the documents of a text.
-func apply(t *testing.T, text string) *state.Set {
+func apply(t *testing.T, text string) *state.State {
 	t.Helper()
 	ops, err := parse(text)
 	if err != nil {
 		t.Fatalf("%v in\n%s", err, text)
 	}
-	return fleettest.MustTransact(t, state.NewSet(), time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC), ops...)
+	return fleettest.MustTransact(t, state.New(), time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC), ops...)
 }
 
-func export(set *state.Set) (out []document.Object) {
-	for o := range set.Exported() {
+func export(st *state.State) (out []document.Object) {
+	for o := range st.Exported() {
 		m := o.Metadata
 		m.ResourceVersion, m.Generation, m.UpdatedAt = "", 0, time.Time{}
-		out = append(out, document.Object{Path: o.Path, Metadata: m, Spec: o.Spec, State: set.StateOf(o)})
+		out = append(out, document.Object{Path: o.Path, Metadata: m, Spec: o.Spec, State: st.StateOf(o)})
 	}
 	return out
 }
@@ -99,22 +99,22 @@ func toJSON(t *testing.T, value any) string {
 	return string(text)
 }
 
-// checkRoundTrip exports a Set into an empty one, which must get the same objects.
-func checkRoundTrip(t *testing.T, set *state.Set) *state.Set {
+// checkRoundTrip exports a State into an empty one, which must get the same objects.
+func checkRoundTrip(t *testing.T, st *state.State) *state.State {
 	t.Helper()
-	copied := apply(t, marshal(t, export(set)))
-	if want, got := toJSON(t, export(set)), toJSON(t, export(copied)); want != got {
+	copied := apply(t, marshal(t, export(st)))
+	if want, got := toJSON(t, export(st)), toJSON(t, export(copied)); want != got {
 		t.Errorf("the objects differ (-exported +applied):\n%s", cmp.Diff(want, got))
 	}
 	return copied
 }
 
 // bundles returns the objects of all clusters.
-func bundles(t *testing.T, set *state.Set) map[intent.Path][]string {
+func bundles(t *testing.T, st *state.State) map[intent.Path][]string {
 	t.Helper()
 	cache, out := snapshot.New(snapshot.DefaultConfig()), map[intent.Path][]string{}
-	for cluster := range set.List(intent.KindCluster, "") {
-		for o := range cache.Build(set, cluster.Path).Objects() {
+	for cluster := range st.List(intent.KindCluster, "") {
+		for o := range cache.Build(st, cluster.Path).Objects() {
 			out[cluster.Path] = append(out[cluster.Path], fmt.Sprintf("%s/%s %s %x", o.Namespace, o.Name, o.CreatedAt, sha256.Sum256(o.Encoded)))
 		}
 	}
@@ -124,12 +124,12 @@ func bundles(t *testing.T, set *state.Set) map[intent.Path][]string {
 func TestGoldenInputsAreLossless(t *testing.T) {
 	for _, in := range testfile.Glob(t, "../../snapshot/generate/testdata/*/in.yaml") {
 		t.Run(filepath.Base(filepath.Dir(in)), func(t *testing.T) {
-			set := fleettest.ReadFleet(t, in)
-			copied := checkRoundTrip(t, set)
-			for o := range set.List(intent.KindRetention, "") { // they serve the callers of one store, and are not exported
-				set = fleettest.MustTransact(t, set, fleettest.Epoch, fleettest.RemoveOp(o.Path))
+			st := fleettest.ReadFleet(t, in)
+			copied := checkRoundTrip(t, st)
+			for o := range st.List(intent.KindDrainingRoute, "") { // they serve the callers of one store, and are not exported
+				st = fleettest.MustTransact(t, st, fleettest.Epoch, fleettest.RemoveOp(o.Path))
 			}
-			if diff := cmp.Diff(bundles(t, set), bundles(t, copied)); diff != "" {
+			if diff := cmp.Diff(bundles(t, st), bundles(t, copied)); diff != "" {
 				t.Errorf("the bundles differ (-exported +applied):\n%s", diff)
 			}
 		})
@@ -139,9 +139,9 @@ func TestGoldenInputsAreLossless(t *testing.T) {
 // TestEncode writes the documents of testdata/short.yaml again, which has every shorthand and its
 // exceptions in the form that Marshal gives them. testdata/short.objects has their objects.
 func TestEncode(t *testing.T) {
-	set := apply(t, testfile.Read(t, "testdata/short.yaml"))
-	checkRoundTrip(t, set)
-	objects, bodies := export(set), ""
+	st := apply(t, testfile.Read(t, "testdata/short.yaml"))
+	checkRoundTrip(t, st)
+	objects, bodies := export(st), ""
 	for i, o := range objects {
 		objects[i].State, o.Metadata.CreatedAt = nil, time.Time{}
 		body, err := json.Marshal(map[string]any{"metadata": o.Metadata, "spec": o.Spec})
@@ -194,9 +194,9 @@ func FuzzFleets(f *testing.F) {
 			return // the server stores no such text
 		}
 		roll := fleettest.SeededDice(seed)
-		set := fleettest.RandomFleet(t, roll, fleettest.FleetSize{Clusters: 4, Groups: 2, PerGroup: 2, Namespaces: 2}, fleettest.NewTally()).Store.Set()
+		st := fleettest.RandomFleet(t, roll, fleettest.FleetSize{Clusters: 4, Groups: 2, PerGroup: 2, Namespaces: 2}, fleettest.NewTally()).Store.State()
 		var ops []intent.Op
-		for stored := range set.Exported() {
+		for stored := range st.Exported() {
 			o := *stored
 			switch roll("metadata", 6) {
 			case 0:
@@ -210,6 +210,6 @@ func FuzzFleets(f *testing.F) {
 			}
 			ops = append(ops, intent.Op{Method: intent.Put, Path: o.Path, Object: &o})
 		}
-		checkRoundTrip(t, fleettest.MustTransact(t, set, fleettest.Epoch, ops...))
+		checkRoundTrip(t, fleettest.MustTransact(t, st, fleettest.Epoch, ops...))
 	})
 }

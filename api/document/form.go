@@ -103,7 +103,7 @@ var Forms = []Form{
 	},
 	{Name: "TrafficGroup", Kind: intent.KindTrafficGroup, Scopes: []Scope{projectScope, groupScope, nameScope}},
 	{
-		Name: "Service", Kind: intent.KindInbound, Scopes: inTrafficGroup(nameScope),
+		Name: "Service", Kind: intent.KindService, Scopes: inTrafficGroup(nameScope),
 		Defaults: []Default{
 			appDefault, appLabelDefault,
 			{"serviceName", "the name", objectName},
@@ -123,7 +123,7 @@ var Forms = []Form{
 	{Name: "AccessPoint", Kind: intent.KindAccessPoint, Scopes: inTrafficGroup(serviceScope, clientScope, nameScope), List: "accessPoints"},
 	{Name: "Route", Kind: intent.KindRoutingRule, Scopes: inTrafficGroup(serviceScope, nameScope), List: "routes", expand: expandRoute},
 	{
-		Name: "ExternalService", Kind: intent.KindOutbound, Scopes: inTrafficGroup(nameScope),
+		Name: "ExternalService", Kind: intent.KindExternalService, Scopes: inTrafficGroup(nameScope),
 		Defaults: []Default{
 			{"externalServiceName", "the name", objectName},
 			{"protocol", "HTTPS for port 443, and otherwise HTTP", func(_ intent.Path, spec map[string]any) any {
@@ -142,7 +142,7 @@ var Forms = []Form{
 	{Name: "RoleBinding", Kind: intent.KindRoleBinding, Scopes: []Scope{nameScope}, expand: func(d *draft) { expandClusterField(d.Spec) }},
 	{Name: "Generator", Kind: intent.KindGenerator, Scopes: []Scope{nameScope}},
 	{Name: "GeneratorResult", Kind: intent.KindGeneratorResult, Scopes: []Scope{generatorScope, clusterNameScope}},
-	{Name: "AgentAuthority", Kind: intent.KindAgentAuthority},
+	{Name: "AgentAuthority", Kind: intent.KindAgentCA},
 }
 
 // FormOf returns the form of a kind's objects, or nil if it has none.

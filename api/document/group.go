@@ -43,7 +43,7 @@ func expandGroup(d *draft) {
 			at := d.at + "/placements/" + strconv.Itoa(i)
 			fields := d.object(at, entry)
 			d.checkFields(at, fields, append(PlacementFields(), "apps", "clusters", "selector"))
-			d.expandChoice(at, fields)
+			d.expandSelector(at, fields)
 			apps, _ := take(fields, "apps")
 			if len(listOf(apps)) == 0 {
 				d.refuse(at+"/apps", "must list at least one app, such as [catalog]")
@@ -93,7 +93,7 @@ func shortenGroup(_ intent.Path, spec map[string]any) {
 		case nil:
 			accounts[name] = anyAccount
 		}
-		if shortenChoice(fields); !reflect.DeepEqual(fields, last) {
+		if shortenSelector(fields); !reflect.DeepEqual(fields, last) {
 			entries, last = append(entries, fields), maps.Clone(fields)
 		}
 		entry := mapOf(entries[len(entries)-1])

@@ -131,7 +131,7 @@ var pathInText = regexp.MustCompile(`(?:^|[\s(\[,:=])(/v2/[\w./-]*[[:alnum:]])`)
 // path belongs to the user's API, and may well look like that of a project.
 var callPrefix = regexp.MustCompile(`\b(GET|HEAD|POST|PUT|PATCH|DELETE|OPTIONS) (/\S*, )*$`)
 
-// operationPrefix matches the text with which a refusal begins that is about one operation of a transaction.
+// operationPrefix matches the text with which a rejection begins that is about one operation of a transaction.
 var operationPrefix = regexp.MustCompile(`\boperation \d+, [A-Z]+ $`)
 
 // ReplacePaths returns a message with the [Name] of each object in the place of its REST path. The
@@ -168,6 +168,6 @@ var restNouns = strings.NewReplacer(
 	"deployment intent group", "group", "traffic group intent", "traffic group",
 )
 
-// Reword returns a refusal or a warning of the server in the terms of documents: with their kinds, and with
+// Reword returns a rejection or a warning of the server in the terms of documents: with their kinds, and with
 // names as in [ReplacePaths]. It is not for text that may have a user's own words, such as a description.
 func Reword(message string) string { return restNouns.Replace(ReplacePaths(message)) }

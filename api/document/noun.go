@@ -17,11 +17,11 @@ type Noun struct {
 
 // Nouns has the words for the kinds that users write, the most common first.
 var Nouns = []Noun{
-	{intent.KindInbound, "service", "services", []string{"svc", "inbound", "inbounds"}},
+	{intent.KindService, "service", "services", []string{"svc", "inbound", "inbounds"}},
 	{intent.KindClient, "client", "clients", nil},
 	{intent.KindAccessPoint, "accesspoint", "accesspoints", nil},
 	{intent.KindRoutingRule, "route", "routes", nil},
-	{intent.KindOutbound, "externalservice", "externalservices", []string{"outbound", "outbounds"}},
+	{intent.KindExternalService, "externalservice", "externalservices", []string{"outbound", "outbounds"}},
 	{intent.KindIstioResource, "istioresource", "istioresources", nil},
 	{intent.KindCluster, "cluster", "clusters", nil},
 	{intent.KindProject, "project", "projects", nil},

@@ -32,7 +32,7 @@ func (r Reference) String() string {
 // Path returns the path of the object if the reference has its full name, and "" if it takes a search to find it.
 func (r Reference) Path() (intent.Path, error) {
 	var names []string
-	if r.Name != "" || r.Kind != intent.KindAgentAuthority {
+	if r.Name != "" || r.Kind != intent.KindAgentCA {
 		names = strings.Split(r.Name, "/")
 	}
 	for _, name := range names {

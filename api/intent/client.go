@@ -16,7 +16,7 @@ type ClientSpec struct {
 	CIDRs          []string  `json:"cidrs"`               // required, but may be empty
 	ServiceAccount string    `json:"serviceAccount,omitempty"`
 	Access         string    `json:"access,omitempty"` // all or listed; the default depends on its access points
-	Group          *GroupRef `json:"group,omitempty"`  // of the app, if it is another group than the inbound's
+	Group          *GroupRef `json:"group,omitempty"`  // of the app, if it is another group than the service's
 }
 
 // The values of ClientSpec.Access. DENY access points apply with both.

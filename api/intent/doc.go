@@ -24,8 +24,8 @@
 //
 // # To add a field to an inbound intent
 //
-//  1. In inbound.go, add it to [InboundSpec] with a json tag and omitempty, give it its
-//     default in normalize, and check it in validate. If the inbounds of one service must
+//  1. In service.go, add it to [ServiceSpec] with a json tag and omitempty, give it its
+//     default in normalize, and check it in validate. If the service intents of one service must
 //     agree on it, add the tag service:"shared".
 //  2. Describe it in InboundSpec of intentapi/openapi/openapi.yaml.
 //  3. Carry it into the plan, in package snapshot/plan.

@@ -27,7 +27,7 @@ var (
 // code.
 type ErrorKind int
 
-// The refusals.
+// The rejections.
 const (
 	Malformed    ErrorKind = iota + 1 // can't be decoded or has the wrong shape: 400
 	NotFound                          // the object does not exist: 404

@@ -80,7 +80,7 @@ func ListenerPorts(port, usual int) []int {
 // A service has one external name. At a gateway's HTTP port, and at its HTTPS
 // port, a name leads to one port of the service: the first one that is exposed
 // there. Only plain TCP has a port of its own.
-func (s *InboundSpec) Exposures() (exposed []Exposure, unreachable []ServicePort) {
+func (s *ServiceSpec) Exposures() (exposed []Exposure, unreachable []ServicePort) {
 	if !s.ExternalSupport {
 		return nil, nil
 	}
@@ -105,7 +105,7 @@ func (s *InboundSpec) Exposures() (exposed []Exposure, unreachable []ServicePort
 
 // Certificates returns the certificates that gateways present to clients
 // outside the mesh, or nil if there are none.
-func (s *InboundSpec) Certificates() *Certificates {
+func (s *ServiceSpec) Certificates() *Certificates {
 	if s.External == nil || s.External.ExternalCerts == nil || *s.External.ExternalCerts == (Certificates{}) {
 		return nil
 	}
@@ -113,7 +113,7 @@ func (s *InboundSpec) Certificates() *Certificates {
 }
 
 // HTTPExposure returns the one exposure whose requests the gateways route, or nil.
-func (s *InboundSpec) HTTPExposure() *Exposure {
+func (s *ServiceSpec) HTTPExposure() *Exposure {
 	exposures, _ := s.Exposures()
 	if i := slices.IndexFunc(exposures, func(e Exposure) bool { return e.Port.Protocol.IsHTTP() }); i >= 0 {
 		return &exposures[i]
@@ -123,7 +123,7 @@ func (s *InboundSpec) HTTPExposure() *Exposure {
 
 // PathPrefix returns the part of the external host that leads to the service. It has no
 // slash at its end, and so is "" for the whole host.
-func (s *InboundSpec) PathPrefix() string {
+func (s *ServiceSpec) PathPrefix() string {
 	if s.External == nil {
 		return ""
 	}
@@ -131,12 +131,12 @@ func (s *InboundSpec) PathPrefix() string {
 }
 
 // RedirectsToHTTPS reports whether gateways answer plain HTTP for the external host with a redirect.
-func (s *InboundSpec) RedirectsToHTTPS() bool {
+func (s *ServiceSpec) RedirectsToHTTPS() bool {
 	return s.ExternalSupport && s.External != nil && s.External.HTTPSRedirect
 }
 
 // NeedsOutsideToken reports whether callers outside the mesh need a token by default.
-func (s *InboundSpec) NeedsOutsideToken() bool {
+func (s *ServiceSpec) NeedsOutsideToken() bool {
 	return s.ExternalSupport && len(s.JWT) > 0 && s.restrictsCallers()
 }
 
@@ -147,7 +147,7 @@ func IsWithinWildcard(host, wildcard string) bool {
 	return isWildcard && host != wildcard && strings.HasSuffix(host, suffix)
 }
 
-func (s *InboundSpec) validateExternalName(v *field.Violations) {
+func (s *ServiceSpec) validateExternalName(v *field.Violations) {
 	domain, isWildcard := strings.CutPrefix(s.ExternalName, "*.")
 	if !isWildcard {
 		if domain != "" {
@@ -168,7 +168,7 @@ func (s *InboundSpec) validateExternalName(v *field.Violations) {
 
 var pathPrefixRE = regexp.MustCompile(`^(/[-A-Za-z0-9._~]+)+$`)
 
-func (s *InboundSpec) validateExternal(v *field.Violations) {
+func (s *ServiceSpec) validateExternal(v *field.Violations) {
 	x := s.External
 	if x.ExternalCerts != nil {
 		x.ExternalCerts.validateServer(v.In("externalCerts"))

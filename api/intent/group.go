@@ -53,9 +53,9 @@ func (p *Placement) SplitIntentName() (placementIntent, appIntent string) {
 	return placementIntent, appIntent
 }
 
-// Choice returns the clusters of the placement.
-func (p *Placement) Choice() ClusterChoice {
-	return ClusterChoice{Clusters: p.Clusters, Selector: p.Selector}
+// ClusterSelector returns the clusters of the placement.
+func (p *Placement) ClusterSelector() ClusterSelector {
+	return ClusterSelector{Clusters: p.Clusters, Selector: p.Selector}
 }
 
 func (g *GroupSpec) normalize() {}

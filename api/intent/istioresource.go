@@ -7,7 +7,7 @@ import (
 // IstioResourceSpec is an Istio object that is delivered unchanged to the
 // chosen clusters.
 type IstioResourceSpec struct {
-	Clusters ClusterChoice    `json:"clusters"`
+	Clusters ClusterSelector  `json:"clusters"`
 	Resource KubernetesObject `json:"resource"`
 }
 

@@ -9,7 +9,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// KeySetSpec holds the public keys that were last fetched from the jwksUri of some inbounds.
+// KeySetSpec holds the public keys that were last fetched from the jwksUri of some services.
 // Only Meshwright writes it.
 type KeySetSpec struct {
 	URI     string `json:"uri"`

@@ -10,42 +10,42 @@ type Kind string
 
 // The kinds. [Kind.Template] returns the path of each.
 const (
-	KindCluster       Kind = "Cluster"
-	KindLogicalCloud  Kind = "LogicalCloud"
-	KindGroup         Kind = "DeploymentIntentGroup"
-	KindTrafficGroup  Kind = "TrafficGroupIntent"
-	KindInbound       Kind = "InboundIntent"
-	KindClient        Kind = "Client"
-	KindAccessPoint   Kind = "AccessPoint"
-	KindRoutingRule   Kind = "RoutingRule"
-	KindOutbound      Kind = "OutboundIntent"
-	KindIstioResource Kind = "IstioResource"
-	KindProject       Kind = "Project"
-	KindRoleBinding   Kind = "RoleBinding"
+	KindCluster         Kind = "Cluster"
+	KindLogicalCloud    Kind = "LogicalCloud"
+	KindGroup           Kind = "DeploymentIntentGroup"
+	KindTrafficGroup    Kind = "TrafficGroupIntent"
+	KindService         Kind = "InboundIntent"
+	KindClient          Kind = "Client"
+	KindAccessPoint     Kind = "AccessPoint"
+	KindRoutingRule     Kind = "RoutingRule"
+	KindExternalService Kind = "OutboundIntent"
+	KindIstioResource   Kind = "IstioResource"
+	KindProject         Kind = "Project"
+	KindRoleBinding     Kind = "RoleBinding"
 
 	KindGenerator       Kind = "Generator"
 	KindGeneratorResult Kind = "GeneratorResult" // written by Meshwright only
 
-	KindAgentAuthority Kind = "AgentAuthority" // there is at most one
-	KindAgent          Kind = "Agent"          // written by Meshwright only
-	KindSharedToken    Kind = "SharedToken"    // written by Meshwright only
-	KindJoinRequest    Kind = "JoinRequest"    // written by Meshwright only
+	KindAgentCA     Kind = "AgentAuthority" // there is at most one
+	KindAgent       Kind = "Agent"          // written by Meshwright only
+	KindSharedToken Kind = "SharedToken"    // written by Meshwright only
+	KindJoinRequest Kind = "JoinRequest"    // written by Meshwright only
 
 	KindRollout Kind = "Rollout" // written by Meshwright only
 	KindKeySet  Kind = "KeySet"  // written by Meshwright only
 
-	KindRetention Kind = "Retention" // written by Meshwright only
+	KindDrainingRoute Kind = "Retention" // written by Meshwright only
 )
 
 // Kinds lists the kinds that users write, parents before children. The agent authority has
 // a path of its own.
 var Kinds = []Kind{
-	KindCluster, KindLogicalCloud, KindGroup, KindTrafficGroup, KindInbound, KindClient,
-	KindAccessPoint, KindRoutingRule, KindOutbound, KindIstioResource, KindProject, KindRoleBinding, KindGenerator,
+	KindCluster, KindLogicalCloud, KindGroup, KindTrafficGroup, KindService, KindClient,
+	KindAccessPoint, KindRoutingRule, KindExternalService, KindIstioResource, KindProject, KindRoleBinding, KindGenerator,
 }
 
-// AllKinds are all kinds, in the order of the records of a Set.
-var AllKinds = append(slices.Clone(Kinds), KindGeneratorResult, KindAgentAuthority, KindAgent, KindRollout, KindKeySet, KindSharedToken, KindJoinRequest, KindRetention)
+// AllKinds are all kinds, in the order of the records of a State.
+var AllKinds = append(slices.Clone(Kinds), KindGeneratorResult, KindAgentCA, KindAgent, KindRollout, KindKeySet, KindSharedToken, KindJoinRequest, KindDrainingRoute)
 
 // kindDetails has how messages call an object of a kind, and an empty spec.
 var kindDetails = map[Kind]struct {
@@ -56,23 +56,23 @@ var kindDetails = map[Kind]struct {
 	KindLogicalCloud:    {"logical cloud", func() Spec { return &LogicalCloudSpec{} }},
 	KindGroup:           {"deployment intent group", func() Spec { return &GroupSpec{} }},
 	KindTrafficGroup:    {"traffic group intent", func() Spec { return &TrafficGroupSpec{} }},
-	KindInbound:         {"inbound intent", func() Spec { return &InboundSpec{} }},
+	KindService:         {"inbound intent", func() Spec { return &ServiceSpec{} }},
 	KindClient:          {"client", func() Spec { return &ClientSpec{} }},
 	KindAccessPoint:     {"access point", func() Spec { return &AccessPointSpec{} }},
 	KindRoutingRule:     {"routing rule", func() Spec { return &RoutingRuleSpec{} }},
-	KindOutbound:        {"outbound intent", func() Spec { return &OutboundSpec{} }},
+	KindExternalService: {"outbound intent", func() Spec { return &ExternalServiceSpec{} }},
 	KindIstioResource:   {"Istio resource", func() Spec { return &IstioResourceSpec{} }},
 	KindProject:         {"project", func() Spec { return &ProjectSpec{} }},
 	KindRoleBinding:     {"role binding", func() Spec { return &RoleBindingSpec{} }},
 	KindGenerator:       {"generator", func() Spec { return &GeneratorSpec{} }},
 	KindGeneratorResult: {"generator result", func() Spec { return &GeneratorResultSpec{} }},
-	KindAgentAuthority:  {"agent authority", func() Spec { return &AgentAuthoritySpec{} }},
+	KindAgentCA:         {"agent authority", func() Spec { return &AgentCASpec{} }},
 	KindAgent:           {"agent record", func() Spec { return &AgentSpec{} }},
 	KindSharedToken:     {"shared token", func() Spec { return &SharedTokenSpec{} }},
 	KindJoinRequest:     {"join request", func() Spec { return &JoinRequestSpec{} }},
 	KindRollout:         {"rollout", func() Spec { return &RolloutSpec{} }},
 	KindKeySet:          {"key set", func() Spec { return &KeySetSpec{} }},
-	KindRetention:       {"retention", func() Spec { return &RetentionSpec{} }},
+	KindDrainingRoute:   {"retention", func() Spec { return &DrainingRouteSpec{} }},
 }
 
 // Noun returns how messages call an object of kind k, such as "inbound intent".

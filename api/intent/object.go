@@ -7,10 +7,10 @@ import (
 )
 
 // Spec is the part of an object that depends on its kind: one of *ClusterSpec,
-// *LogicalCloudSpec, *GroupSpec, *TrafficGroupSpec, *InboundSpec, *ClientSpec, *AccessPointSpec,
-// *RoutingRuleSpec, *OutboundSpec, *IstioResourceSpec, *ProjectSpec, *RoleBindingSpec, *GeneratorSpec,
-// *GeneratorResultSpec, *AgentAuthoritySpec, *AgentSpec, *SharedTokenSpec, *JoinRequestSpec,
-// *RolloutSpec, *KeySetSpec and *RetentionSpec.
+// *LogicalCloudSpec, *GroupSpec, *TrafficGroupSpec, *ServiceSpec, *ClientSpec, *AccessPointSpec,
+// *RoutingRuleSpec, *ExternalServiceSpec, *IstioResourceSpec, *ProjectSpec, *RoleBindingSpec, *GeneratorSpec,
+// *GeneratorResultSpec, *AgentCASpec, *AgentSpec, *SharedTokenSpec, *JoinRequestSpec,
+// *RolloutSpec, *KeySetSpec and *DrainingRouteSpec.
 type Spec interface {
 	// normalize replaces alternative spellings and fills in defaults.
 	normalize()

@@ -142,7 +142,7 @@ func leaves(pointer string, t reflect.Type) []string {
 	var out []string
 	for i := range t.NumField() {
 		name, _, _ := strings.Cut(t.Field(i).Tag.Get("json"), ",")
-		if name == "istio" && t == reflect.TypeFor[InboundSpec]() {
+		if name == "istio" && t == reflect.TypeFor[ServiceSpec]() {
 			continue // gone when Normalize has run: its fields are refused where it moves them
 		}
 		out = append(out, leaves(pointer+"/"+name, t.Field(i).Type)...)
@@ -167,15 +167,15 @@ func TestSizes(t *testing.T) {
 		want []string
 	}{
 		{"/v2/projects/p/composite-apps/c/v1/deployment-intent-groups/g", `{"logicalCloud":"` + long + `"}`, []string{"/spec/logicalCloud must be at most 1024 bytes, has 1025"}},
-		{inboundAt + "/clients/x", `{"namespaces":[` + many(65, `"."`) + `],"cidrs":[` + many(256, `"."`) + `]}`, []string{"/spec/namespaces must have at most 64 entries, has 65"}},
-		{inboundAt + "/clients/x/access-points/x", `{"users":[` + many(65, `{}`) + `]}`, []string{"/spec/users must have at most 64 entries, has 65"}},
+		{serviceAt + "/clients/x", `{"namespaces":[` + many(65, `"."`) + `],"cidrs":[` + many(256, `"."`) + `]}`, []string{"/spec/namespaces must have at most 64 entries, has 65"}},
+		{serviceAt + "/clients/x/access-points/x", `{"users":[` + many(65, `{}`) + `]}`, []string{"/spec/users must have at most 64 entries, has 65"}},
 		{
-			inboundAt + "/clients/x/access-points/x", `{"users":[{"claims":{"a":["` + long + `"],"` + long + `":[]}}]}`,
+			serviceAt + "/clients/x/access-points/x", `{"users":[{"claims":{"a":["` + long + `"],"` + long + `":[]}}]}`,
 			[]string{"/spec/users/0/claims/a/0 must be at most 1024 bytes, has 1025", "/spec/users/0/claims must be at most 1024 bytes, has 1025"},
 		},
-		{inboundAt, `{"jwt":[{"jwks":"` + strings.Repeat("x", 65537) + `"}]}`, []string{"/spec/jwt/0/jwks must be at most 65536 bytes, has 65537"}},
-		{inboundAt, `{"ports":[` + many(33, `{}`) + `]}`, []string{"/spec/ports must have at most 32 entries, has 33"}},
-		{inboundAt + "/routing-rules/x", `{"match":[{"methods":[` + many(257, `""`) + `]}]}`, []string{"/spec/match/0/methods must have at most 256 entries, has 257"}},
+		{serviceAt, `{"jwt":[{"jwks":"` + strings.Repeat("x", 65537) + `"}]}`, []string{"/spec/jwt/0/jwks must be at most 65536 bytes, has 65537"}},
+		{serviceAt, `{"ports":[` + many(33, `{}`) + `]}`, []string{"/spec/ports must have at most 32 entries, has 33"}},
+		{serviceAt + "/routing-rules/x", `{"match":[{"methods":[` + many(257, `""`) + `]}]}`, []string{"/spec/match/0/methods must have at most 256 entries, has 257"}},
 	} {
 		o, err := DecodeObject(test.path, []byte(`{"metadata":{"name":"`+test.path.Name()+`"},"spec":`+test.spec+`}`))
 		if err != nil {

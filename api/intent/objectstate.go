@@ -19,7 +19,7 @@ type ObjectState struct {
 	// QuarantinedAt is when a cluster was quarantined.
 	QuarantinedAt time.Time `json:"quarantinedAt,omitzero"`
 
-	// VirtualAddresses are those of an inbound's global name or an outbound's host. The store gives
+	// VirtualAddresses are those of a service's global name or an external service's host. The store gives
 	// it others if they are in use. They may be outside the ranges of its settings, which hold for
 	// new addresses.
 	VirtualAddresses *VIP `json:"virtualAddresses,omitempty"`
@@ -33,7 +33,7 @@ func (s *ObjectState) Validate(p Path) error {
 		v.In("quarantinedAt").Add("is only for a cluster")
 	}
 	if vip, at := s.VirtualAddresses, v.In("virtualAddresses"); vip != nil {
-		if p.Kind() != KindInbound && p.Kind() != KindOutbound || !vip.V4.Is4() || !vip.V6.Is6() || !vip.V4.IsGlobalUnicast() || !vip.V6.IsGlobalUnicast() {
+		if p.Kind() != KindService && p.Kind() != KindExternalService || !vip.V4.Is4() || !vip.V6.Is6() || !vip.V4.IsGlobalUnicast() || !vip.V6.IsGlobalUnicast() {
 			at.Add("must be the IPv4 and the IPv6 address of an inbound or outbound intent")
 		}
 		for _, address := range []netip.Addr{vip.V4, vip.V6} {

@@ -8,17 +8,17 @@ import (
 
 // TestInvalidState checks that states are refused that no object of the kind can have.
 func TestInvalidState(t *testing.T) {
-	cluster, inbound := ClusterPath("acme", "a"), inboundAt
+	cluster, service := ClusterPath("acme", "a"), serviceAt
 	for name, c := range map[string]struct {
 		path  Path
 		state ObjectState
 	}{
 		"addresses of a cluster": {cluster, ObjectState{VirtualAddresses: &VIP{netip.MustParseAddr("10.0.0.1"), netip.MustParseAddr("::1")}}},
-		"one address":            {inbound, ObjectState{VirtualAddresses: &VIP{V4: netip.MustParseAddr("10.0.0.1")}}},
-		"an address of istiod":   {inbound, ObjectState{VirtualAddresses: &VIP{netip.MustParseAddr("240.240.0.1"), netip.MustParseAddr("fd00::1")}}},
+		"one address":            {service, ObjectState{VirtualAddresses: &VIP{V4: netip.MustParseAddr("10.0.0.1")}}},
+		"an address of istiod":   {service, ObjectState{VirtualAddresses: &VIP{netip.MustParseAddr("240.240.0.1"), netip.MustParseAddr("fd00::1")}}},
 	} {
-		var refusal *Error
-		if err := c.state.Validate(c.path); !errors.As(err, &refusal) || refusal.Kind != Invalid || len(refusal.Violations) != 1 {
+		var rejection *Error
+		if err := c.state.Validate(c.path); !errors.As(err, &rejection) || rejection.Kind != Invalid || len(rejection.Violations) != 1 {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

@@ -26,23 +26,23 @@ var pathTemplates = []pathTemplate{
 	{KindLogicalCloud, "", segments("v2/projects/{project}/logical-clouds/{logicalCloud}")},
 	{KindGroup, "", segments(groupTemplate)},
 	{KindTrafficGroup, KindGroup, segments(groupTemplate + "/traffic-group-intents/{tg}")},
-	{KindInbound, KindTrafficGroup, segments(groupTemplate + "/traffic-group-intents/{tg}/inbound-intents/{inbound}")},
-	{KindClient, KindInbound, segments(groupTemplate + "/traffic-group-intents/{tg}/inbound-intents/{inbound}/clients/{client}")},
+	{KindService, KindTrafficGroup, segments(groupTemplate + "/traffic-group-intents/{tg}/inbound-intents/{inbound}")},
+	{KindClient, KindService, segments(groupTemplate + "/traffic-group-intents/{tg}/inbound-intents/{inbound}/clients/{client}")},
 	{KindAccessPoint, KindClient, segments(groupTemplate + "/traffic-group-intents/{tg}/inbound-intents/{inbound}/clients/{client}/access-points/{ap}")},
-	{KindRoutingRule, KindInbound, segments(groupTemplate + "/traffic-group-intents/{tg}/inbound-intents/{inbound}/routing-rules/{rule}")},
-	{KindOutbound, KindTrafficGroup, segments(groupTemplate + "/traffic-group-intents/{tg}/outbound-intents/{outbound}")},
+	{KindRoutingRule, KindService, segments(groupTemplate + "/traffic-group-intents/{tg}/inbound-intents/{inbound}/routing-rules/{rule}")},
+	{KindExternalService, KindTrafficGroup, segments(groupTemplate + "/traffic-group-intents/{tg}/outbound-intents/{outbound}")},
 	{KindIstioResource, KindTrafficGroup, segments(groupTemplate + "/traffic-group-intents/{tg}/istio-resources/{name}")},
 	{KindProject, "", segments("v2/projects/{project}")},
 	{KindRoleBinding, "", segments("v2/role-bindings/{binding}")},
 	{KindGenerator, "", segments("v2/generators/{generator}")},
 	{KindGeneratorResult, KindGenerator, segments("v2/generators/{generator}/cluster-providers/{provider}/clusters/{cluster}")},
-	{KindAgentAuthority, "", segments("v2/agent-authority")},
+	{KindAgentCA, "", segments("v2/agent-authority")},
 	{KindAgent, KindCluster, segments("v2/cluster-providers/{provider}/clusters/{cluster}/agent")},
 	{KindSharedToken, "", segments("v2/shared-tokens/{sharedToken}")},
 	{KindJoinRequest, "", segments("v2/join-requests/{provider}/{cluster}/{key}")},
 	{KindRollout, "", segments("v2/rollouts/{rollout}")},
 	{KindKeySet, "", segments("v2/key-sets/{keySet}")},
-	{KindRetention, "", segments("v2/retentions/{retention}")},
+	{KindDrainingRoute, "", segments("v2/retentions/{retention}")},
 }
 
 func segments(path string) []string { return strings.Split(path, "/") }
@@ -100,7 +100,7 @@ func (p Path) Kind() Kind {
 	n := strings.Count(string(p), "/")
 	switch n {
 	case 2:
-		return KindAgentAuthority
+		return KindAgentCA
 	case 3:
 		if strings.HasPrefix(string(p), "/v2/projects/") {
 			return KindProject
@@ -118,7 +118,7 @@ func (p Path) Kind() Kind {
 			return KindSharedToken
 		}
 		if strings.HasPrefix(string(p), "/v2/retentions/") {
-			return KindRetention
+			return KindDrainingRoute
 		}
 		return KindRoleBinding
 	case 5:
@@ -140,9 +140,9 @@ func (p Path) Kind() Kind {
 	case 12, 14:
 		switch collection := p.Collection(); {
 		case strings.HasSuffix(collection, "/inbound-intents"):
-			return KindInbound
+			return KindService
 		case strings.HasSuffix(collection, "/outbound-intents"):
-			return KindOutbound
+			return KindExternalService
 		case strings.HasSuffix(collection, "/istio-resources"):
 			return KindIstioResource
 		case strings.HasSuffix(collection, "/clients"):
@@ -241,10 +241,10 @@ func (p Path) Group() Path {
 	return p.firstSegments(8)
 }
 
-// Inbound returns the inbound intent that p is, or that p is below, or "".
-func (p Path) Inbound() Path {
+// Service returns the inbound intent that p is, or that p is below, or "".
+func (p Path) Service() Path {
 	in := p.firstSegments(12)
-	if in.Kind() != KindInbound {
+	if in.Kind() != KindService {
 		return ""
 	}
 	return in

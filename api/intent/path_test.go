@@ -11,7 +11,7 @@ import (
 
 const (
 	testGroup      = "/v2/projects/p/composite-apps/a/v1/deployment-intent-groups/"
-	inboundAt Path = testGroup + "g/traffic-group-intents/t/inbound-intents/i"
+	serviceAt Path = testGroup + "g/traffic-group-intents/t/inbound-intents/i"
 )
 
 func TestParsePath(t *testing.T) {
@@ -36,11 +36,11 @@ func TestParsePath(t *testing.T) {
 			Collection: group + "/traffic-group-intents", Name: "t",
 		},
 		group + "/traffic-group-intent/t/inbound-intents/cart": {
-			Path: Path(tg + "/inbound-intents/cart"), Kind: KindInbound, ParentKind: KindTrafficGroup,
+			Path: Path(tg + "/inbound-intents/cart"), Kind: KindService, ParentKind: KindTrafficGroup,
 			Parent: Path(tg), Group: Path(group), Inbound: Path(tg + "/inbound-intents/cart"), Collection: tg + "/inbound-intents", Name: "cart",
 		},
 		tg + "/inbound-intents/cart/clients/front": {
-			Path: Path(tg + "/inbound-intents/cart/clients/front"), Kind: KindClient, ParentKind: KindInbound,
+			Path: Path(tg + "/inbound-intents/cart/clients/front"), Kind: KindClient, ParentKind: KindService,
 			Parent: Path(tg + "/inbound-intents/cart"), Group: Path(group), Inbound: Path(tg + "/inbound-intents/cart"),
 			Collection: tg + "/inbound-intents/cart/clients", Name: "front",
 		},
@@ -51,15 +51,15 @@ func TestParsePath(t *testing.T) {
 			Inbound: Path(tg + "/inbound-intents/cart"), Collection: tg + "/inbound-intents/cart/clients/security/access-points", Name: "x",
 		},
 		tg + "/inbound-intents/cart/routing-rules/r": {
-			Path: Path(tg + "/inbound-intents/cart/routing-rules/r"), Kind: KindRoutingRule, ParentKind: KindInbound,
+			Path: Path(tg + "/inbound-intents/cart/routing-rules/r"), Kind: KindRoutingRule, ParentKind: KindService,
 			Parent: Path(tg + "/inbound-intents/cart"), Group: Path(group), Inbound: Path(tg + "/inbound-intents/cart"),
 			Collection: tg + "/inbound-intents/cart/routing-rules", Name: "r",
 		},
 		tg + "/outbound-intents/pay": {
-			Path: Path(tg + "/outbound-intents/pay"), Kind: KindOutbound, ParentKind: KindTrafficGroup, Parent: Path(tg), Group: Path(group),
+			Path: Path(tg + "/outbound-intents/pay"), Kind: KindExternalService, ParentKind: KindTrafficGroup, Parent: Path(tg), Group: Path(group),
 			Collection: tg + "/outbound-intents", Name: "pay",
 		},
-		"/v2/agent-authority": {Path: AgentAuthorityPath, Kind: KindAgentAuthority, Collection: "/v2", Name: "agent-authority"},
+		"/v2/agent-authority": {Path: AgentCAPath, Kind: KindAgentCA, Collection: "/v2", Name: "agent-authority"},
 		"/v2/cluster-providers/acme/clusters/a/agent": {
 			Path: AgentPath(ClusterPath("acme", "a")), Kind: KindAgent, ParentKind: KindCluster, Parent: ClusterPath("acme", "a"),
 			Collection: "/v2/cluster-providers/acme/clusters/a", Name: "agent",
@@ -74,7 +74,7 @@ func TestParsePath(t *testing.T) {
 			t.Errorf("ParsePath(%q): %v", in, err)
 			continue
 		}
-		got := facts{Path: p, Parent: p.Parent(), Group: p.Group(), Inbound: p.Inbound(), Collection: p.Collection(), Name: p.Name(), Kind: kind, ParentKind: kind.Parent()}
+		got := facts{Path: p, Parent: p.Parent(), Group: p.Group(), Inbound: p.Service(), Collection: p.Collection(), Name: p.Name(), Kind: kind, ParentKind: kind.Parent()}
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Errorf("ParsePath(%q) (-want +got):\n%s", in, diff)
 		}

@@ -17,7 +17,7 @@ type ProjectSpec struct {
 	Namespaces      []string  `json:"namespaces,omitempty"`
 	HostSuffixes    []string  `json:"hostSuffixes,omitempty"`    // each grants a host and all below it
 	ExternalHosts   []string  `json:"externalHosts,omitempty"`   // suffixes of the hosts that only its own pods call
-	CIDRs           []string  `json:"cidrs,omitempty"`           // for the addresses in its outbounds and Istio resources
+	CIDRs           []string  `json:"cidrs,omitempty"`           // for the addresses in its external services and Istio resources
 	IngressPorts    []int     `json:"ingressPorts,omitempty"`    // plain TCP ports of the ingress gateways
 	ResourceKinds   []string  `json:"resourceKinds,omitempty"`   // of its Istio resources
 	CredentialNames []string  `json:"credentialNames,omitempty"` // of Secrets that exist in the clusters

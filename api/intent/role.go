@@ -89,7 +89,7 @@ func (r RoleRequirement) String() string {
 	return strings.Join(names, " or ")
 }
 
-// MissingRole is the refusal of a caller who does not meet a requirement.
+// MissingRole is the rejection of a caller who does not meet a requirement.
 func MissingRole(caller string, q RoleRequirement) *Error {
 	return Errorf(Forbidden, "%s may not do this: the role %s is required", caller, q)
 }

@@ -19,7 +19,7 @@ type RoleBindingSpec struct {
 	Cluster  string    `json:"cluster,omitempty"` // of an installer or edge: provider/cluster
 	Subjects []Subject `json:"subjects"`
 
-	Allow *Allowance `json:"allow,omitempty"` // of an installer
+	Allow *WritableFields `json:"allow,omitempty"` // of an installer
 }
 
 // Subject is a user, or all members of a group, with the name that their

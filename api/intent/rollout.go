@@ -9,7 +9,7 @@ import (
 )
 
 // RolloutSpec is a change that clusters get in waves. Until the last wave has confirmed it, the
-// stored objects stay as they are, and state.Set.ForCluster applies the resolved change on top of
+// stored objects stay as they are, and state.State.ForCluster applies the resolved change on top of
 // them. So all clusters get later writes, and a rollback has nothing to undo.
 type RolloutSpec struct {
 	Strategy waves.Strategy `json:"strategy"`

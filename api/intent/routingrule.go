@@ -85,11 +85,11 @@ func (r *RoutingRuleSpec) checkRedirectFields(v *field.Violations) {
 	}
 }
 
-// MirrorTarget returns the path of the inbound that gets copies of the calls,
-// or "". It is in the same traffic group as the rule's own inbound.
+// MirrorTarget returns the path of the service that gets copies of the calls,
+// or "". It is in the same traffic group as the rule's own service.
 func (r *RoutingRuleSpec) MirrorTarget(rule Path) Path {
 	if r.Mirror == nil || r.Mirror.Inbound == "" {
 		return ""
 	}
-	return Path(rule.Inbound().Collection() + "/" + r.Mirror.Inbound)
+	return Path(rule.Service().Collection() + "/" + r.Mirror.Inbound)
 }

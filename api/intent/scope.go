@@ -54,13 +54,13 @@ func (s Scope) validate(v *field.Violations) {
 	}
 }
 
-// HasLocality reports whether the service has a policy for the choice between clusters.
-func (s *InboundSpec) HasLocality() bool {
+// HasLocality reports whether the service has a policy for the selector between clusters.
+func (s *ServiceSpec) HasLocality() bool {
 	return s.TrafficPolicy != nil && s.TrafficPolicy.Locality != nil
 }
 
 // validateScope refuses the fields that contradict the scope, and per-cluster names that no proxy could follow.
-func (s *InboundSpec) validateScope(v *field.Violations) {
+func (s *ServiceSpec) validateScope(v *field.Violations) {
 	if s.Scope == ScopeCluster && s.HasLocality() {
 		v.In("trafficPolicy").In("locality").Add("chooses between clusters, and with scope cluster no call leaves its own: remove it, or widen the scope")
 	}

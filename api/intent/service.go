@@ -2,168 +2,325 @@ package intent
 
 import (
 	"cmp"
-	"fmt"
-	"reflect"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/api/intent/routing"
 )
 
-// Several inbounds may describe one service: those of a group with the same app and
-// serviceName. They add up. The service has the ports, clients, routing rules and
-// exposures of all of them. A client may call the ports of its own inbound, and callers
-// outside the mesh need a token if the inbound that exposes the service to them accepts
-// tokens. Two inbounds that contradict each other are refused, see
-// [CheckAgreement].
+// ServiceSpec is a service that others may call.
+//
+// Several service intents may describe one service. A field belongs to its own service intent unless it
+// has the tag service. With service:"shared", any of the service intents may give the field, those
+// that do must agree, and [MergeServiceSpecs] has the value. With service:"parts", the same holds
+// for each field of a struct.
+//
+// The package comment lists the steps to add a field.
+type ServiceSpec struct {
+	App             string                 `json:"app"`
+	AppLabel        string                 `json:"appLabel"` // key=value on the serving pods
+	ServiceName     string                 `json:"serviceName"`
+	Port            int                    `json:"port"`
+	Protocol        Protocol               `json:"protocol"`
+	TargetPort      int                    `json:"targetPort,omitempty"`         // of the serving pods; if 0, it is unknown
+	Ports           []ServicePort          `json:"ports,omitempty" max:"32"`     // more ports of the same service
+	OpenPorts       []int                  `json:"openPorts,omitempty" max:"32"` // of the pods, which everybody may call, even without TLS
+	GlobalName      string                 `json:"globalName,omitempty"`
+	ExternalSupport bool                   `json:"externalSupport,omitempty"`
+	ExternalName    string                 `json:"externalName,omitempty"`
+	ServiceMesh     string                 `json:"serviceMesh,omitempty"` // istio (default) or none
+	Management      *Management            `json:"management,omitempty"`
+	External        *External              `json:"external,omitempty"`
+	Headless        bool                   `json:"headless,omitempty" service:"shared"`
+	Scope           Scope                  `json:"scope,omitempty" service:"shared"`
+	PerClusterNames bool                   `json:"perClusterNames,omitempty" service:"shared"`
+	TrafficPolicy   *routing.TrafficPolicy `json:"trafficPolicy,omitempty" service:"parts"`
+	Authorization   string                 `json:"authorization,omitempty"`   // clients (default), audit, open
+	ExactPrincipals bool                   `json:"exactPrincipals,omitempty"` // policies list each trust domain, and use no pattern
+	JWT             []JWTRule              `json:"jwt,omitempty" max:"32"`
 
-// IsSameService reports whether two inbounds describe the same service.
-func IsSameService(a, b *Object) bool {
-	one, other := a.Spec.(*InboundSpec), b.Spec.(*InboundSpec)
-	return a.Path.Group() == b.Path.Group() && one.App == other.App && one.ServiceName == other.ServiceName
+	// Istio is an older form of TrafficPolicy and Management. normalize moves its
+	// fields there.
+	Istio *LegacyIstio `json:"istio,omitempty"`
 }
 
-// ServiceSpec merges the inbounds of one service: its ports,
-// whether it is headless, its scope, its traffic policy and its TLS type. The other fields are
-// either the same in all inbounds, or those of the first one.
-func ServiceSpec(inbounds []*Object) *InboundSpec {
-	first := inbounds[0].Spec.(*InboundSpec)
-	if len(inbounds) == 1 {
-		return first
-	}
-	service := *first
-	service.Ports = slices.Clone(first.Ports)
-	for _, in := range inbounds[1:] {
-		service.add(in.Spec.(*InboundSpec))
-	}
-	return &service
+// ServicePort is an additional port of an inbound service.
+type ServicePort struct {
+	Name       string   `json:"name,omitempty"`
+	Port       int      `json:"port"`
+	Protocol   Protocol `json:"protocol"`
+	TargetPort int      `json:"targetPort,omitempty"`
 }
 
-// add merges another inbound of the same service into s. If one of the two requires
-// mutual TLS, callers inside the mesh use it on all ports.
-func (s *InboundSpec) add(other *InboundSpec) {
-	for _, p := range other.AllPorts() {
-		if !slices.ContainsFunc(s.AllPorts(), p.hasSameNumber) {
-			s.Ports = append(s.Ports, p)
+// Management tells how a service is reached inside the mesh.
+type Management struct {
+	SidecarProxy string `json:"sidecarProxy,omitempty"` // yes or no
+	TLSType      string `json:"tlsType,omitempty"`      // MUTUAL, SIMPLE, NONE
+}
+
+// JWTRule is an issuer of end-user tokens that the service accepts.
+type JWTRule struct {
+	Issuer               string   `json:"issuer"`
+	JWKSURI              string   `json:"jwksUri,omitempty"`
+	JWKS                 string   `json:"jwks,omitempty" max:"65536"`
+	Audiences            []string `json:"audiences,omitempty"`
+	ForwardOriginalToken bool     `json:"forwardOriginalToken,omitempty"`
+}
+
+// The values of Management.TLSType.
+const (
+	TLSMutual = "MUTUAL"
+	TLSSimple = "SIMPLE"
+	TLSNone   = "NONE"
+)
+
+// AllPorts returns all ports of the service, each with a name.
+func (s *ServiceSpec) AllPorts() []ServicePort {
+	ports := []ServicePort{{Name: PortName(s.Protocol, s.Port), Port: s.Port, Protocol: s.Protocol, TargetPort: s.TargetPort}}
+	for _, p := range s.Ports {
+		if p.Name == "" {
+			p.Name = PortName(p.Protocol, p.Port)
+		}
+		ports = append(ports, p)
+	}
+	return ports
+}
+
+// PortName returns the name of a port whose intent gives none, such as
+// http-8080. Istio reads the protocol from it.
+func PortName(p Protocol, port int) string {
+	return strings.ToLower(string(p)) + "-" + strconv.Itoa(port)
+}
+
+// IsHTTP reports whether any port of the service speaks HTTP.
+func (s *ServiceSpec) IsHTTP() bool {
+	return slices.ContainsFunc(s.AllPorts(), func(p ServicePort) bool { return p.Protocol.IsHTTP() })
+}
+
+// TLSMode returns the TLS type of the service. The default is MUTUAL, or NONE
+// if the service has no proxy to terminate it.
+func (s *ServiceSpec) TLSMode() string {
+	switch {
+	case s.Management != nil && s.Management.TLSType != "":
+		return s.Management.TLSType
+	case s.HasSidecar():
+		return TLSMutual
+	}
+	return TLSNone
+}
+
+func (s *ServiceSpec) normalize() {
+	s.Protocol = Protocol(strings.ToUpper(string(s.Protocol)))
+	for i := range s.Ports {
+		s.Ports[i].Protocol = Protocol(strings.ToUpper(string(s.Ports[i].Protocol)))
+	}
+	s.GlobalName = strings.ToLower(s.GlobalName)
+	s.ExternalName = strings.ToLower(s.ExternalName)
+	if s.External != nil {
+		s.External.PathPrefix = strings.TrimSuffix(s.External.PathPrefix, "/")
+	}
+	s.ServiceMesh = cmp.Or(strings.ToLower(s.ServiceMesh), "istio")
+	s.Istio.moveTo(s)
+	if m := s.Management; m != nil {
+		m.TLSType = strings.ToUpper(m.TLSType)
+		m.SidecarProxy = strings.ToLower(m.SidecarProxy)
+	}
+	s.TrafficPolicy.Normalize()
+}
+
+func (s *ServiceSpec) validate(v *field.Violations) {
+	v.In("app").Check(field.CheckName(s.App))
+	v.In("appLabel").Check(field.CheckAppLabel(s.AppLabel))
+	v.In("serviceName").Check(field.CheckDNSLabel(s.ServiceName))
+	v.In("port").Check(field.CheckPort(s.Port))
+	v.In("protocol").Check(checkProtocol(s.Protocol))
+	if s.TargetPort != 0 {
+		v.In("targetPort").Check(field.CheckPort(s.TargetPort))
+	}
+	s.validatePorts(v.In("ports"))
+	s.validateOpenPorts(v.In("openPorts"))
+	if s.GlobalName != "" {
+		v.In("globalName").Check(field.CheckFullHost(s.GlobalName))
+	}
+	s.validateExternalName(v.In("externalName"))
+	v.In("serviceMesh").OneOf(s.ServiceMesh, "istio", "none")
+	v.In("authorization").OneOf(s.Authorization, "", AuthorizeClients, AuthorizeAudit, AuthorizeOpen)
+	if m := s.Management; m != nil {
+		v.In("management").In("sidecarProxy").OneOf(m.SidecarProxy, "", "yes", "no")
+		v.In("management").In("tlsType").OneOf(m.TLSType, "", TLSMutual, TLSSimple, TLSNone)
+	}
+	if s.External != nil {
+		s.validateExternal(v.In("external"))
+	}
+	s.TrafficPolicy.Validate(v.In("trafficPolicy"))
+	s.Scope.validate(v.In("scope"))
+	s.validateScope(v)
+	v.In("jwt").Check(field.CheckNotEmptied(s.JWT))
+	for i, j := range s.JWT {
+		j.validate(v.In("jwt").At(i))
+	}
+	s.validateMesh(v)
+	if len(s.JWT) > 0 && !s.IsHTTP() {
+		v.In("jwt").Add("needs an HTTP port: only HTTP requests carry a token")
+	}
+	if len(s.JWT) > 0 && s.IsAudited() {
+		v.In("jwt").Add("can't be audited, because proxies refuse an invalid token even in a dry run: add it when you set authorization to clients")
+	}
+}
+
+func (s *ServiceSpec) validatePorts(v *field.Violations) {
+	type transport struct { // UDP and TCP ports may have the same number
+		port int
+		udp  bool
+	}
+	numbers, names := map[transport]bool{{s.Port, s.Protocol == "UDP"}: true}, map[string]bool{PortName(s.Protocol, s.Port): true}
+	for i, p := range s.Ports {
+		at := v.At(i)
+		if p.Name != "" {
+			at.In("name").Check(field.CheckDNSLabel(p.Name))
+		}
+		at.In("port").Check(field.CheckPort(p.Port))
+		at.In("protocol").Check(checkProtocol(p.Protocol))
+		if p.TargetPort != 0 {
+			at.In("targetPort").Check(field.CheckPort(p.TargetPort))
+		}
+		number := transport{p.Port, p.Protocol == "UDP"}
+		if numbers[number] {
+			at.In("port").Add("%d is a port of this service already", p.Port)
+		}
+		name := p.Name
+		if name == "" {
+			name = PortName(p.Protocol, p.Port)
+		}
+		if names[name] && !numbers[number] {
+			at.In("name").Add("%q names another port of this service already", name)
+		}
+		numbers[number], names[name] = true, true
+	}
+}
+
+func (s *ServiceSpec) validateOpenPorts(v *field.Violations) {
+	for i, port := range s.OpenPorts {
+		v.At(i).Check(field.CheckPort(port))
+		if slices.ContainsFunc(s.AllPorts(), func(p ServicePort) bool { return p.PodPort() == port }) {
+			v.At(i).Add("the service leads to port %d of the pods: to open that, set authorization to open and management.tlsType to NONE", port)
 		}
 	}
-	if other.TLSMode() == TLSMutual {
-		s.Management = other.Management
-	}
-	mergeShared(reflect.ValueOf(s).Elem(), reflect.ValueOf(other).Elem(), "", &field.Violations{}, "")
 }
 
-// mergeShared fills in the empty shared fields of the struct ours from theirs, which belongs
-// to the inbound other. It adds a violation for each shared field that both give differently.
-// The tag service of a field says whether it is shared, see [InboundSpec]; fields without
-// the tag follow defaultRule.
-func mergeShared(ours, theirs reflect.Value, defaultRule string, v *field.Violations, other Path) {
-	for i := range ours.NumField() {
-		tag, a, b := ours.Type().Field(i).Tag, ours.Field(i), theirs.Field(i)
-		name, _, _ := strings.Cut(tag.Get("json"), ",")
-		switch rule := cmp.Or(tag.Get("service"), defaultRule); {
-		case rule == "" || b.IsZero():
-		case a.IsZero():
-			a.Set(b)
-		case rule == "parts":
-			clone := reflect.New(a.Type().Elem()) // stored objects must not change
-			clone.Elem().Set(a.Elem())
-			a.Set(clone)
-			mergeShared(clone.Elem(), b.Elem(), "shared", v.In(name), other)
-		case !reflect.DeepEqual(a.Interface(), b.Interface()):
-			v.In(name).Add("%s describes the same service with another one: give the same, or leave it out", other)
+func (j *JWTRule) validate(v *field.Violations) {
+	v.In("issuer").Check(field.CheckNotEmpty(j.Issuer))
+	if (j.JWKSURI == "") == (j.JWKS == "") {
+		v.Add("give exactly one of jwksUri and jwks")
+	}
+	if j.JWKSURI != "" {
+		v.In("jwksUri").Check(field.CheckHTTPURL(j.JWKSURI))
+	}
+	if j.JWKS != "" {
+		v.In("jwks").Check(field.CheckJWKS(j.JWKS))
+	}
+	v.In("audiences").Check(field.CheckNotEmptied(j.Audiences))
+	v.In("audiences").EachNotEmpty(j.Audiences)
+}
+
+// IsInMesh reports whether the mesh's proxies carry the calls of the service.
+func (s *ServiceSpec) IsInMesh() bool { return s.ServiceMesh != "none" }
+
+// HasSidecar reports whether the service's pods have a proxy. Only a proxy can
+// terminate mutual TLS, read HTTP and identify a caller.
+func (s *ServiceSpec) HasSidecar() bool {
+	return s.IsInMesh() && (s.Management == nil || s.Management.SidecarProxy != "no")
+}
+
+// validateMesh refuses fields that need a proxy if the service has none, and
+// protocols that no proxy carries.
+func (s *ServiceSpec) validateMesh(v *field.Violations) {
+	if s.IsInMesh() {
+		const udp = "UDP can't be carried by the mesh's proxies: use serviceMesh none"
+		if s.Protocol == "UDP" {
+			v.In("protocol").Add(udp)
 		}
-	}
-}
-
-// hasSameNumber reports whether two ports of a service have the same number. A UDP port
-// and a TCP port may have the same one and still differ.
-func (p ServicePort) hasSameNumber(other ServicePort) bool {
-	return p.Port == other.Port && (p.Protocol == "UDP") == (other.Protocol == "UDP")
-}
-
-// leadsToSamePort reports whether two ports of a service lead to the same port of its pods.
-func (p ServicePort) leadsToSamePort(other ServicePort) bool {
-	return p.PodPort() == other.PodPort() && (p.Protocol == "UDP") == (other.Protocol == "UDP")
-}
-
-// HaveCommonPort reports whether two inbounds of the same pods lead to the same port of them.
-func HaveCommonPort(a, b *Object) bool {
-	theirs := b.Spec.(*InboundSpec).AllPorts()
-	return slices.ContainsFunc(a.Spec.(*InboundSpec).AllPorts(), func(p ServicePort) bool { return slices.ContainsFunc(theirs, p.leadsToSamePort) })
-}
-
-// PodPort returns the port of the pods to which the port leads. Without a TargetPort it
-// assumes the same number.
-func (p ServicePort) PodPort() int { return cmp.Or(p.TargetPort, p.Port) }
-
-// describe returns the properties of the port that the inbounds of one service must agree on.
-func (p ServicePort) describe() string {
-	return fmt.Sprintf("%s, named %s, to port %d of the pods", p.Protocol, p.Name, p.PodPort())
-}
-
-// CheckAgreement adds a violation for each field in which an inbound contradicts another one
-// of the same service. The function host returns the global name of an inbound.
-func CheckAgreement(in, other *Object, host func(*Object) string, v *field.Violations) {
-	spec, theirs := in.Spec.(*InboundSpec), other.Spec.(*InboundSpec)
-	same := func(at *field.Violations, ours, theirs string) {
-		if ours != theirs {
-			at.Add("%s describes the same service with %q: give the same", other.Path, theirs)
-		}
-	}
-	same(v.In("appLabel"), spec.AppLabel, theirs.AppLabel)
-	same(v.In("globalName"), host(in), host(other))
-	same(v.In("serviceMesh"), cmp.Or(spec.ServiceMesh, "istio"), cmp.Or(theirs.ServiceMesh, "istio"))
-	if spec.IsInMesh() && theirs.IsInMesh() {
-		sidecar := map[bool]string{true: "yes", false: "no"}
-		same(v.In("management").In("sidecarProxy"), sidecar[spec.HasSidecar()], sidecar[theirs.HasSidecar()])
-	}
-	if ours, mode := spec.TLSMode(), theirs.TLSMode(); ours != mode && (ours == TLSSimple || mode == TLSSimple) {
-		// With SIMPLE, the app itself terminates TLS. With the others, it gets plain text.
-		same(v.In("management").In("tlsType"), ours, mode)
-	}
-	spec.checkSamePorts(other, v)
-	merged := *spec
-	mergeShared(reflect.ValueOf(&merged).Elem(), reflect.ValueOf(theirs).Elem(), "", v, other.Path)
-	ServiceSpec([]*Object{in, other}).validateScope(v)
-	spec.checkSameCallers(other, v)
-}
-
-// checkSamePorts refuses ports that another inbound of the same service describes
-// differently.
-func (s *InboundSpec) checkSamePorts(other *Object, v *field.Violations) {
-	for i, p := range s.AllPorts() {
-		at := v.In("port")
-		if i > 0 {
-			at = v.In("ports").At(i - 1)
-		}
-		for _, theirs := range other.Spec.(*InboundSpec).AllPorts() {
-			switch isSame := p.hasSameNumber(theirs); {
-			case isSame && p.describe() != theirs.describe():
-				at.Add("%s describes port %d of the same service as %s: give the same", other.Path, p.Port, theirs.describe())
-			case !isSame && p.Name == theirs.Name:
-				at.In("name").Add("%q names port %d of the same service in %s", p.Name, theirs.Port, other.Path)
+		for i, p := range s.Ports {
+			if p.Protocol == "UDP" {
+				v.In("ports").At(i).In("protocol").Add(udp)
 			}
 		}
+	} else if s.ExternalSupport {
+		v.In("externalSupport").Add("needs the mesh's ingress gateway: use serviceMesh istio")
+	}
+	if s.HasSidecar() {
+		return
+	}
+	remedy := "leave management.sidecarProxy out"
+	if !s.IsInMesh() {
+		remedy = "use serviceMesh istio"
+	}
+	if s.Management != nil && s.Management.TLSType == TLSMutual {
+		v.In("management").In("tlsType").Add("%s needs a sidecar to terminate TLS: %s, or give NONE", TLSMutual, remedy)
+	}
+	if len(s.JWT) > 0 {
+		v.In("jwt").Add("needs a sidecar to check tokens: %s", remedy)
 	}
 }
 
-// checkSameCallers refuses an inbound that admits everybody to a port where another
-// inbound of the same service asks for a declared client or a token. It compares the ports
-// of the pods, because that is where Istio checks callers.
-func (s *InboundSpec) checkSameCallers(other *Object, v *field.Violations) {
-	theirs := other.Spec.(*InboundSpec)
-	i := slices.IndexFunc(s.AllPorts(), func(p ServicePort) bool { return slices.ContainsFunc(theirs.AllPorts(), p.leadsToSamePort) })
-	if i < 0 {
+// LegacyIstio is an older form of a service's Istio settings, from the wiki of
+// the Distributed Traffic Controller.
+type LegacyIstio struct {
+	LoadBalancing   *routing.LoadBalancing   `json:"loadbalancing,omitempty"`
+	CircuitBreaking *routing.CircuitBreaking `json:"circuitBreaking,omitempty"`
+	MutualTLS       string                   `json:"mutualTLS,omitempty"`
+	SidecarProxy    string                   `json:"sidecar-proxy,omitempty"`
+}
+
+// moveTo copies the settings to the fields that are stored now, unless these
+// are set, and removes the older form.
+func (l *LegacyIstio) moveTo(s *ServiceSpec) {
+	if l == nil {
 		return
 	}
-	shared := s.AllPorts()[i].PodPort()
-	switch isOpen := s.Authorization == AuthorizeOpen; {
-	case isOpen != (theirs.Authorization == AuthorizeOpen):
-		v.In("authorization").Add("%s leads to port %d of the same pods with %q: either both are open or none is", other.Path, shared, theirs.Authorization)
-	case s.IsAudited() != theirs.IsAudited():
-		v.In("authorization").Add("%s leads to port %d of the same pods with %q: either both are audited or none is", other.Path, shared, theirs.Authorization)
-	case !isOpen && s.ExternalSupport && theirs.ExternalSupport && (len(s.JWT) == 0) != (len(theirs.JWT) == 0):
-		v.In("jwt").Add("of this intent and %s, which both expose port %d of the same pods, one asks callers outside the mesh for a token and one does not: give both a jwt or none, or expose the service by one of them", other.Path, shared)
+	s.Istio = nil
+	if l.LoadBalancing != nil || l.CircuitBreaking != nil {
+		if s.TrafficPolicy == nil {
+			s.TrafficPolicy = &routing.TrafficPolicy{}
+		}
+		if s.TrafficPolicy.LoadBalancing == nil {
+			s.TrafficPolicy.LoadBalancing = l.LoadBalancing
+		}
+		if s.TrafficPolicy.CircuitBreaking == nil {
+			s.TrafficPolicy.CircuitBreaking = l.CircuitBreaking
+		}
 	}
+	if l.MutualTLS == "" && l.SidecarProxy == "" {
+		return
+	}
+	if s.Management == nil {
+		s.Management = &Management{}
+	}
+	s.Management.TLSType = cmp.Or(s.Management.TLSType, l.MutualTLS)
+	s.Management.SidecarProxy = cmp.Or(s.Management.SidecarProxy, l.SidecarProxy)
 }
+
+// SplitLabel splits an appLabel, key=value.
+func SplitLabel(s string) (key, value string) {
+	key, value, _ = strings.Cut(s, "=")
+	return key, value
+}
+
+// RestrictsCallers reports whether only declared clients can call the ports of a service.
+func RestrictsCallers(service *Object) bool { return service.Spec.(*ServiceSpec).restrictsCallers() }
+
+func (s *ServiceSpec) restrictsCallers() bool {
+	return s.Authorization != AuthorizeOpen && !s.IsAudited()
+}
+
+// IsAudited reports whether proxies only log the calls that they would refuse.
+func (s *ServiceSpec) IsAudited() bool { return s.Authorization == AuthorizeAudit }
+
+// The values of ServiceSpec.Authorization.
+const (
+	AuthorizeClients = "clients" // only declared clients may call, each as its access says
+	AuthorizeAudit   = "audit"   // everybody may call, even without TLS, and proxies log the calls that clients would refuse
+	AuthorizeOpen    = "open"    // everybody may call
+)

@@ -49,7 +49,7 @@ func (r *RoutingRuleSpec) Subsets(hasWeights bool) (out []Subset) {
 
 // CanRetainPort reports whether a port that the service no longer has leads to a port of the pods that it
 // still offers, so that calls to it gain no access. That is known only for stated target ports.
-func (s *InboundSpec) CanRetainPort(former ServicePort) bool {
+func (s *ServiceSpec) CanRetainPort(former ServicePort) bool {
 	ports := s.AllPorts()
 	return !slices.ContainsFunc(ports, func(p ServicePort) bool { return p.TargetPort == 0 || p.Port == former.Port }) &&
 		slices.ContainsFunc(ports, func(p ServicePort) bool { return p.TargetPort == former.TargetPort && p.Protocol == former.Protocol })

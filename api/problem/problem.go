@@ -82,7 +82,7 @@ func Malformed(violations ...field.Violation) *Problem {
 	return New(http.StatusBadRequest, "the request is not well-formed", violations...)
 }
 
-// statusOf is the HTTP status of each kind of refusal.
+// statusOf is the HTTP status of each kind of rejection.
 var statusOf = map[intent.ErrorKind]int{
 	intent.Malformed:    http.StatusBadRequest,
 	intent.NotFound:     http.StatusNotFound,
@@ -97,12 +97,12 @@ var statusOf = map[intent.ErrorKind]int{
 // business becomes a 500 that says nothing about it: the caller logs it.
 func From(err error) *Problem {
 	var p *Problem
-	var refusal *intent.Error
+	var rejection *intent.Error
 	switch {
 	case errors.As(err, &p):
 		return p
-	case errors.As(err, &refusal):
-		return New(statusOf[refusal.Kind], refusal.Detail, refusal.Violations...)
+	case errors.As(err, &rejection):
+		return New(statusOf[rejection.Kind], rejection.Detail, rejection.Violations...)
 	case errors.Is(err, intent.ErrDiskFull):
 		return Unavailable(10, "this node's disk is full, and nothing was changed: make room there, or write through another node")
 	case errors.Is(err, intent.ErrUnavailable):

@@ -8,7 +8,7 @@ type Explanation struct {
 	Client   string          `json:"client"`             // the app, as project/group/app
 	Identity string          `json:"identity,omitempty"` // as in a [Call]
 	Cluster  string          `json:"cluster"`            // of the client
-	Service  intent.Path     `json:"service,omitempty"`  // the inbound or outbound intent; none for an undeclared host
+	Service  intent.Path     `json:"service,omitempty"`  // the service or outbound intent; none for an undeclared host
 	Host     string          `json:"host"`               // the name that the client calls
 	Port     int             `json:"port"`
 	Protocol intent.Protocol `json:"protocol"`

@@ -47,7 +47,7 @@ type Call struct {
 	Host     string          `json:"host"` // the name that callers use; it begins with [AnyInstance] for per-cluster names
 	Port     int             `json:"port"`
 	Protocol intent.Protocol `json:"protocol"`
-	Intent   intent.Path     `json:"intent"` // the inbound or outbound intent of the service
+	Intent   intent.Path     `json:"intent"` // the service intent or outbound intent of the service
 	Ways     []Way           `json:"ways"`   // callers on different clusters may have different ones
 }
 

@@ -24,8 +24,8 @@ type agentReport struct {
 const reportTimeout = time.Minute
 
 // newAgentReport returns nil if no agent has reported.
-func newAgentReport(set *state.Set, cluster intent.Path) *agentReport {
-	stored := set.AgentStatus(cluster)
+func newAgentReport(st *state.State, cluster intent.Path) *agentReport {
+	stored := st.AgentStatus(cluster)
 	if stored.Report == nil {
 		return nil
 	}
@@ -39,16 +39,16 @@ func newAgentReport(set *state.Set, cluster intent.Path) *agentReport {
 
 // hasAgent reports whether a cluster gets its configuration through an agent. For a cluster that is
 // not connected, any trace of an agent in the store counts.
-func hasAgent(set *state.Set, cluster intent.Path, xds *response.XDSStatus) bool {
+func hasAgent(st *state.State, cluster intent.Path, xds *response.XDSStatus) bool {
 	if xds.Connectivity == response.Connected {
 		return xds.ViaAgent
 	}
-	return set.HasAgent(cluster)
+	return st.HasAgent(cluster)
 }
 
 // isViaAgent reports whether the acknowledgments are those of an agent, and not of istiod itself.
 func (e *evidence) isViaAgent() bool {
-	return e.summary.Delivery != intent.DeliverBundle && hasAgent(e.set, e.summary.Cluster, &e.xds)
+	return e.summary.Delivery != intent.DeliverBundle && hasAgent(e.state, e.summary.Cluster, &e.xds)
 }
 
 // isAgentReportCurrent reports whether the agent's report is about the current configuration.
@@ -118,7 +118,7 @@ func (e *evidence) istiodStateOfObject(o *resource.Resource, acknowledged *respo
 	if e.agent == nil {
 		return e.istiodState(false, acknowledged.At)
 	}
-	isUnchanged := lastChange(e.set, o) <= e.agent.Revision
+	isUnchanged := lastChange(e.state, o) <= e.agent.Revision
 	isReported := isCurrent || e.agent.Revision >= acknowledged.Revision || isUnchanged && e.agent.Revision >= since
 	for _, u := range e.agent.Unused {
 		if (isReported || isUnchanged) && u.Kind == o.Type.Kind && u.Namespace == o.Namespace && u.Name == o.Name {
@@ -131,7 +131,7 @@ func (e *evidence) istiodStateOfObject(o *resource.Resource, acknowledged *respo
 	return e.istiodState(isReported, acknowledged.At)
 }
 
-func explainSurplus(count int) string {
+func explainExtraneous(count int) string {
 	if count == 1 {
 		return "istiod has 1 surplus object"
 	}

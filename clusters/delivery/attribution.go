@@ -17,7 +17,7 @@ import (
 // Attribution decides which complaints of a cluster are about a rollout. All projects share a cluster's
 // reports, and the objects of one must neither fail nor delay the rollout of another.
 type Attribution struct {
-	Set     *state.Set
+	State   *state.State
 	Rollout *intent.Object
 
 	// These are called only if the cluster complains or lags.
@@ -63,8 +63,8 @@ func (a *Attribution) includes(f intent.FailedObject) bool {
 
 // isNewOfTenant reports whether a tenant may have changed an intent since the start of the rollout.
 func (a *Attribution) isNewOfTenant(origin intent.Path) bool {
-	o := a.Set.Get(origin)
-	return a.Set.Project(origin) != nil && (o == nil || o.Revision() > intent.RolloutStart(a.Rollout.Path) || len(a.Set.RolloutsAt(origin)) > 0)
+	o := a.State.Get(origin)
+	return a.State.Project(origin) != nil && (o == nil || o.Revision() > intent.RolloutStart(a.Rollout.Path) || len(a.State.RolloutsAt(origin)) > 0)
 }
 
 // mayBeOmitted reports whether a report that names only some of its failures may omit one of the rollout.
@@ -80,7 +80,7 @@ func (a *Attribution) mayBeOmitted(named []intent.FailedObject) bool {
 		turns = max(turns, counts[project])
 	}
 	for project, count := range counts {
-		if count >= turns-1 && (project == "" || a.spec().HasProject(project) || a.spec().HasProject("") && a.Set.Project(project) == nil) {
+		if count >= turns-1 && (project == "" || a.spec().HasProject(project) || a.spec().HasProject("") && a.State.Project(project) == nil) {
 			return true
 		}
 	}
@@ -90,7 +90,7 @@ func (a *Attribution) mayBeOmitted(named []intent.FailedObject) bool {
 // canName reports whether the rollout's status may name an object. Its readers may read the groups that it changes.
 func (a *Attribution) canName(f intent.FailedObject) bool {
 	return !slices.ContainsFunc(originsOf(a.Snapshot(), f), func(origin intent.Path) bool {
-		return origin.Group() == "" || !slices.Contains(a.Set.RolloutsAt(origin), a.Rollout)
+		return origin.Group() == "" || !slices.Contains(a.State.RolloutsAt(origin), a.Rollout)
 	})
 }
 
@@ -106,17 +106,17 @@ type changedObjects struct {
 }
 
 // of returns the objects that a rollout changes, by cluster. They are generated again for each revision.
-func (c *changedObjectsCache) of(set *state.Set, rollout *intent.Object) map[intent.Path]map[response.ObjectRef]bool {
+func (c *changedObjectsCache) of(st *state.State, rollout *intent.Object) map[intent.Path]map[response.ObjectRef]bool {
 	c.mu.Lock()
 	known := c.byRollout[rollout.Path]
-	if known == nil || known.revision != set.Revision() {
-		known = &changedObjects{set.Revision(), sync.OnceValue(func() map[intent.Path]map[response.ObjectRef]bool {
-			return objectsByCluster(diff.OfRollout(set, rollout))
+	if known == nil || known.revision != st.Revision() {
+		known = &changedObjects{st.Revision(), sync.OnceValue(func() map[intent.Path]map[response.ObjectRef]bool {
+			return objectsByCluster(diff.OfRollout(st, rollout))
 		})}
 		if c.byRollout == nil {
 			c.byRollout = map[intent.Path]*changedObjects{}
 		}
-		maps.DeleteFunc(c.byRollout, func(_ intent.Path, old *changedObjects) bool { return old.revision < set.Revision() })
+		maps.DeleteFunc(c.byRollout, func(_ intent.Path, old *changedObjects) bool { return old.revision < st.Revision() })
 		c.byRollout[rollout.Path] = known
 	}
 	c.mu.Unlock()

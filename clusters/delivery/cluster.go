@@ -17,28 +17,28 @@ import (
 
 // Cluster returns the status of a cluster that exists in set, without its DNS names. It names only
 // the problems and objects whose intents canRead allows.
-func (o *Observer) Cluster(ctx context.Context, set *state.Set, cluster intent.Path, canRead func(...intent.Path) bool) response.ClusterStatus {
+func (o *Observer) Cluster(ctx context.Context, st *state.State, cluster intent.Path, canRead func(...intent.Path) bool) response.ClusterStatus {
 	var snap *snapshot.Snapshot
 	var summary *snapshot.Summary
-	if o.WaitForBuild(ctx, set.Revision()) {
+	if o.WaitForBuild(ctx, st.Revision()) {
 		snap, summary = o.Snapshots.Snapshot(cluster), o.Snapshots.Summary(cluster)
 	}
 	if snap == nil {
-		snap = o.Snapshots.Build(set, cluster)
+		snap = o.Snapshots.Build(st, cluster)
 	}
 	if summary == nil {
 		summary = snap.Summary()
 	}
 	problems := snap.Problems("")
-	for _, f := range o.generatorReport(ctx, set, plugin.Query{Cluster: cluster}).Failures {
+	for _, f := range o.generatorReport(ctx, st, plugin.Query{Cluster: cluster}).Failures {
 		problems = append(problems, describeFailure(f))
 	}
-	v := o.newView(ctx, set, cluster)
+	v := o.newView(ctx, st, cluster)
 	e := v.evidence(summary)
 	out := e.status(len(problems))
 	out.SilentMembers = v.silent
-	out.JoinRequests = JoinRequests(set, intent.JoinRequestsOf(cluster), e.now)
-	out.IgnoredFields = set.IgnoredFields(cluster)
+	out.JoinRequests = JoinRequests(st, intent.JoinRequestsOf(cluster), e.now)
+	out.IgnoredFields = st.IgnoredFields(cluster)
 	for i, t := range out.Types {
 		out.Types[i].State = e.typeState(t)
 	}
@@ -59,11 +59,11 @@ func (o *Observer) Cluster(ctx context.Context, set *state.Set, cluster intent.P
 		out.Message = strings.TrimPrefix(out.Message+"; the istiod at "+e.lagging[0].Address+" is behind the others", "; ")
 	}
 	if out.State != response.StateQuarantined {
-		out.Pending = e.pendingChanges(o.newHistory(set, ""), snap, canRead)
+		out.Pending = e.pendingChanges(o.newHistory(st, ""), snap, canRead)
 	}
 	canReadOne := func(p intent.Path) bool { return canRead(p) }
 	out.Problems = ReadableProblems(problems, canReadOne)
-	out.Warnings = ReadableProblems(slices.Concat(e.dataPlaneWarnings(), snap.Warnings(set), o.describeRetentions(ctx, set, "", cluster)), canReadOne)
+	out.Warnings = ReadableProblems(slices.Concat(e.dataPlaneWarnings(), snap.Warnings(st), o.describeDrainingRoutes(ctx, st, "", cluster)), canReadOne)
 	return out
 }
 
@@ -73,7 +73,7 @@ func (e *evidence) status(problems int) response.ClusterStatus {
 	out := response.ClusterStatus{
 		Cluster: e.summary.Cluster.ClusterName(), Revision: e.summary.Revision, Delivery: e.summary.Delivery, XDSStatus: e.xds, Lag: e.lag(),
 	}
-	if record := e.set.Get(e.summary.Cluster); record.IsQuarantined() { // its last reports say nothing about it now
+	if record := e.state.Get(e.summary.Cluster); record.IsQuarantined() { // its last reports say nothing about it now
 		out.State, out.Message, out.Lag = response.StateQuarantined, "an admin shut it out at "+record.Metadata.QuarantinedAt.Format(time.RFC3339), response.Lag{}
 		out.Types = []response.TypeStatus{}
 		return out

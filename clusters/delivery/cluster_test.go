@@ -79,7 +79,7 @@ func TestClusterStates(t *testing.T) {
 		"a change that is undone before it is answered": {func(r *rig) {
 			c := agent(r)
 			r.agentReports(used)
-			c.Sent(resource.Types[resource.AuthorizationPolicy].GroupKind(), "undone", r.Set().Revision())
+			c.Sent(resource.Types[resource.AuthorizationPolicy].GroupKind(), "undone", r.State().Revision())
 		}, 0, "Pending " + awaited, "InSync"},
 		"an agent that has returned, and was sent nothing yet": {func(r *rig) {
 			c := agent(r)
@@ -126,10 +126,10 @@ func TestClusterStates(t *testing.T) {
 			if !strings.HasPrefix(got, test.cluster) {
 				t.Fatalf("the cluster is %q, want %q", got, test.cluster)
 			}
-			expect(t, "the intent", test.intent, r.states(inboundPath)["edge/c0"])
+			expect(t, "the intent", test.intent, r.states(servicePath)["edge/c0"])
 			expect(t, "the fleet", got, r.stateInFleet())
 			counts := map[string]float64{}
-			r.observer.VisitFleet(t.Context(), r.Set(), func(_ *intent.Object, c *response.ClusterStatus, _ int) { counts[string(c.State)]++ })
+			r.observer.VisitFleet(t.Context(), r.State(), func(_ *intent.Object, c *response.ClusterStatus, _ int) { counts[string(c.State)]++ })
 			expect(t, "the metric", counts, r.stateMetric())
 		})
 	}
@@ -145,15 +145,15 @@ func TestTypeStateBehindAgent(t *testing.T) {
 	}
 }
 
-// TestConfirmedByBothChannels checks that an installer without news does not make a cluster look older than it is.
-func TestConfirmedByBothChannels(t *testing.T) {
+// TestAcknowledgedByBothChannels checks that an installer without news does not make a cluster look older than it is.
+func TestAcknowledgedByBothChannels(t *testing.T) {
 	r := newRig(t)
 	r.install(bundle.WithoutXDS)
 	r.MustApply(t, fleettest.RemoveOp(accessPath))
 	r.visit(c0)
-	confirmed := r.Set().Revision()
+	acknowledged := r.State().Revision()
 	r.putNetworkPolicy()
-	expect(t, "pending", &response.PendingChanges{ConfirmedRevision: confirmed, Objects: []response.PendingObject{
+	expect(t, "pending", &response.PendingChanges{ConfirmedRevision: acknowledged, Objects: []response.PendingObject{
 		{ObjectRef: response.ObjectRef{Kind: "NetworkPolicy", Namespace: "shop", Name: "s"}, Effect: intent.Created},
 	}}, r.status().Pending)
 }
@@ -162,7 +162,7 @@ func TestConfirmedByBothChannels(t *testing.T) {
 func TestReplicas(t *testing.T) {
 	r := newRig(t)
 	state := func() []string {
-		return []string{r.clusterState(), r.states(inboundPath)["edge/c0"]}
+		return []string{r.clusterState(), r.states(servicePath)["edge/c0"]}
 	}
 	first := r.connect(c0, "sotw")
 	r.confirmAll(first, c0)
@@ -174,7 +174,7 @@ func TestReplicas(t *testing.T) {
 
 	// The second one keeps an object for make before break.
 	const typeName = "networking.istio.io/ServiceEntry"
-	second.Sent(typeName, "with a removed host", r.Set().Revision()+1)
+	second.Sent(typeName, "with a removed host", r.State().Revision()+1)
 	second.Acknowledged(typeName, "with a removed host")
 	expect(t, "a replica with a surplus object", []string{behind, "Pending"}, state())
 	second.Close()

@@ -22,30 +22,30 @@ type Reader struct {
 }
 
 // Findings returns the findings about the facts of a cluster that has a status.
-func (o *Observer) Findings(set *state.Set, status *response.ClusterStatus, reader Reader) []response.ClusterFinding {
-	return o.diagnose(set, status, reader, nil).Findings
+func (o *Observer) Findings(st *state.State, status *response.ClusterStatus, reader Reader) []response.ClusterFinding {
+	return o.diagnose(st, status, reader, nil).Findings
 }
 
 // Diagnose is like Findings. It also has the facts, and a finding if the cluster lacks its configuration.
-func (o *Observer) Diagnose(set *state.Set, status *response.ClusterStatus, reader Reader) response.Diagnosis {
+func (o *Observer) Diagnose(st *state.State, status *response.ClusterStatus, reader Reader) response.Diagnosis {
 	f := response.ClusterFinding{Level: response.LevelUnknown, Check: "Delivery", Intent: intent.ParseClusterName(status.Cluster)}
 	switch status.State {
 	case response.StateInSync, response.StateMisconfigured:
-		return o.diagnose(set, status, reader, nil)
+		return o.diagnose(st, status, reader, nil)
 	case response.StateRejected, response.StateIncomplete:
 		f.Level = response.LevelError
 	}
 	f.Message = strings.TrimSuffix(fmt.Sprintf("The cluster is %s: %s", status.State, status.Message), ": ") + "."
 	f.Fix = "See `meshwright status " + status.Cluster + "`."
-	return o.diagnose(set, status, reader, []response.ClusterFinding{f})
+	return o.diagnose(st, status, reader, []response.ClusterFinding{f})
 }
 
-func (o *Observer) diagnose(set *state.Set, status *response.ClusterStatus, reader Reader, all []response.ClusterFinding) response.Diagnosis {
+func (o *Observer) diagnose(st *state.State, status *response.ClusterStatus, reader Reader, all []response.ClusterFinding) response.Diagnosis {
 	cluster, now := intent.ParseClusterName(status.Cluster), o.Now()
 	out := response.Diagnosis{Cluster: status.Cluster, Level: response.LevelOK, Findings: []response.ClusterFinding{}}
-	if facts := set.Facts(cluster).Facts; facts != nil {
-		out.ReportedAt = set.AgentStatus(cluster).At // each report confirms the facts
-		if !hasCurrentFacts(set, cluster, &status.XDSStatus, now) {
+	if facts := st.Facts(cluster).Facts; facts != nil {
+		out.ReportedAt = st.AgentStatus(cluster).At // each report confirms the facts
+		if !hasCurrentFacts(st, cluster, &status.XDSStatus, now) {
 			all = append(all, response.ClusterFinding{
 				Level: response.LevelUnknown, Check: "Facts", Intent: cluster, Fix: "Check that the agent runs and reaches its hub.",
 				Message: "The facts may be out of date: the agent last reported at " + out.ReportedAt.UTC().Format(time.RFC3339) + ".",
@@ -55,7 +55,7 @@ func (o *Observer) diagnose(set *state.Set, status *response.ClusterStatus, read
 			out.Facts = facts
 		}
 	}
-	all = append(all, doctor.Examine(set, cluster, now, reader.CanRead)...)
+	all = append(all, doctor.Examine(st, cluster, now, reader.CanRead)...)
 	slices.SortStableFunc(all, func(a, b response.ClusterFinding) int {
 		return cmp.Compare(slices.Index(response.Levels, a.Level), slices.Index(response.Levels, b.Level))
 	})
@@ -77,26 +77,26 @@ func (o *Observer) diagnose(set *state.Set, status *response.ClusterStatus, read
 }
 
 // NewCallExaminer returns an examiner for the calls of one request.
-func (o *Observer) NewCallExaminer(ctx context.Context, set *state.Set, canSee func(intent.Path, ...intent.Path) bool) *doctor.CallExaminer {
+func (o *Observer) NewCallExaminer(ctx context.Context, st *state.State, canSee func(intent.Path, ...intent.Path) bool) *doctor.CallExaminer {
 	isCurrent := map[intent.Path]bool{}
-	return &doctor.CallExaminer{Set: set, CanSee: canSee, HasCurrentFacts: func(cluster intent.Path) bool {
+	return &doctor.CallExaminer{State: st, CanSee: canSee, HasCurrentFacts: func(cluster intent.Path) bool {
 		if _, isKnown := isCurrent[cluster]; !isKnown {
-			xds := o.newView(ctx, set, cluster).xdsStatus(cluster)
-			isCurrent[cluster] = hasCurrentFacts(set, cluster, &xds, o.Now())
+			xds := o.newView(ctx, st, cluster).xdsStatus(cluster)
+			isCurrent[cluster] = hasCurrentFacts(st, cluster, &xds, o.Now())
 		}
 		return isCurrent[cluster]
 	}}
 }
 
 // hasCurrentFacts reports whether a cluster's agent would have reported a change of the facts.
-func hasCurrentFacts(set *state.Set, cluster intent.Path, xds *response.XDSStatus, now time.Time) bool {
-	return xds.Connectivity == response.Connected && xds.ViaAgent && now.Sub(set.AgentStatus(cluster).At) <= clusters.MaxReportAge
+func hasCurrentFacts(st *state.State, cluster intent.Path, xds *response.XDSStatus, now time.Time) bool {
+	return xds.Connectivity == response.Connected && xds.ViaAgent && now.Sub(st.AgentStatus(cluster).At) <= clusters.MaxReportAge
 }
 
 // explainFaults names the checks that the cluster's current facts fail, or returns "". It names no
 // intent, because every reader of the fleet's status gets it.
 func (e *evidence) explainFaults() string {
-	if !hasCurrentFacts(e.set, e.summary.Cluster, &e.xds, e.now) {
+	if !hasCurrentFacts(e.state, e.summary.Cluster, &e.xds, e.now) {
 		return ""
 	}
 	faults := e.faults(e.summary.Cluster)

@@ -7,7 +7,7 @@
 // intent, in removal.go for the objects that an intent had earlier, and in rollout.go for the change
 // of a rollout.
 //
-// A cluster that is behind has the configuration of an earlier revision. confirmed.go finds that
+// A cluster that is behind has the configuration of an earlier revision. acknowledged.go finds that
 // revision, and history.go builds its objects again, so the store keeps nothing else for it.
 //
 // diagnosis.go adds the findings of package doctor. They affect only the state of a whole cluster, so

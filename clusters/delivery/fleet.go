@@ -15,11 +15,11 @@ import (
 // VisitFleet calls visit with the status of each cluster in set, and the number of its generation
 // problems. The status lacks connections, problems and warnings. VisitFleet does not wait for the
 // snapshot cache: clusters that it has not built are Unknown. It returns the nodes that did not answer.
-func (o *Observer) VisitFleet(ctx context.Context, set *state.Set, visit func(cluster *intent.Object, status *response.ClusterStatus, problems int)) (silent []string) {
-	isBuilt := o.isBuilt(set.Revision())
-	v, failures := o.newView(ctx, set), o.generatorReport(ctx, set, plugin.Query{}).FailureCounts
+func (o *Observer) VisitFleet(ctx context.Context, st *state.State, visit func(cluster *intent.Object, status *response.ClusterStatus, problems int)) (silent []string) {
+	isBuilt := o.isBuilt(st.Revision())
+	v, failures := o.newView(ctx, st), o.generatorReport(ctx, st, plugin.Query{}).FailureCounts
 	var status response.ClusterStatus // one allocation serves all clusters, so visit must not keep it
-	for cluster := range set.List(intent.KindCluster, "") {
+	for cluster := range st.List(intent.KindCluster, "") {
 		var problems int
 		status, problems = v.briefStatus(cluster.Path, isBuilt, failures)
 		visit(cluster, &status, problems)
@@ -35,7 +35,7 @@ func (v *view) briefStatus(cluster intent.Path, isBuilt bool, failures map[inten
 		return v.evidence(summary).status(problems), problems
 	}
 	status = response.ClusterStatus{Cluster: cluster.ClusterName(), State: response.StateUnknown, Message: notBuiltMessage, XDSStatus: v.xdsStatus(cluster)}
-	if agent := newAgentReport(v.set, cluster); agent != nil {
+	if agent := newAgentReport(v.state, cluster); agent != nil {
 		status.Agent = &agent.AgentStatus
 	}
 	return status, 0
@@ -43,12 +43,12 @@ func (v *view) briefStatus(cluster intent.Path, isBuilt bool, failures map[inten
 
 // Fleet returns the totals of the fleet, and the worst clusters and groups up to a limit. A node that has just
 // started first has to build each cluster, and Fleet waits for that, at most for BuildTimeout.
-func (o *Observer) Fleet(ctx context.Context, set *state.Set, limit int) response.FleetStatus {
-	o.waitForCache(ctx, func() bool { return o.isBuilt(set.Revision()) && o.Snapshots.IsComplete() })
-	out := response.FleetStatus{Revision: set.Revision(), BuiltRevision: o.Snapshots.Revision(), NeedsAttention: []response.ListedCluster{}}
+func (o *Observer) Fleet(ctx context.Context, st *state.State, limit int) response.FleetStatus {
+	o.waitForCache(ctx, func() bool { return o.isBuilt(st.Revision()) && o.Snapshots.IsComplete() })
+	out := response.FleetStatus{Revision: st.Revision(), BuiltRevision: o.Snapshots.Revision(), NeedsAttention: []response.ListedCluster{}}
 	var all []*equalClusters
 	byCondition := map[condition]*equalClusters{}
-	out.SilentMembers = o.VisitFleet(ctx, set, func(cluster *intent.Object, c *response.ClusterStatus, problems int) {
+	out.SilentMembers = o.VisitFleet(ctx, st, func(cluster *intent.Object, c *response.ClusterStatus, problems int) {
 		addToTotals(&out.Clusters, c, problems)
 		if oldest := c.Lag.OldestRevision; c.Lag.Types > 0 {
 			out.OldestUnacknowledgedRevision = min(cmp.Or(out.OldestUnacknowledgedRevision, oldest), oldest)
@@ -67,7 +67,7 @@ func (o *Observer) Fleet(ctx context.Context, set *state.Set, limit int) respons
 		equal := byCondition[key]
 		equal.clusters, equal.lags = append(equal.clusters, cluster.Path), append(equal.lags, c.Lag)
 	})
-	out.NeedsAttention = append(out.NeedsAttention, listWorst(set, all, limit, &out.ClusterGroups)...)
+	out.NeedsAttention = append(out.NeedsAttention, listWorst(st, all, limit, &out.ClusterGroups)...)
 	return out
 }
 
@@ -88,7 +88,7 @@ type equalClusters struct {
 
 // listWorst returns at most limit entries, the worst states first and then by their first cluster.
 // It adds the members of groups to groups.
-func listWorst(set *state.Set, all []*equalClusters, limit int, groups *[]response.ClusterGroup) (out []response.ListedCluster) {
+func listWorst(st *state.State, all []*equalClusters, limit int, groups *[]response.ClusterGroup) (out []response.ListedCluster) {
 	var entries []equalClusters
 	for _, e := range all {
 		if len(e.clusters) > response.MaxNamedClusters {
@@ -107,7 +107,7 @@ func listWorst(set *state.Set, all []*equalClusters, limit int, groups *[]respon
 		for _, lag := range e.lags {
 			largest = response.Lag{Types: max(largest.Types, lag.Types), OldestRevision: min(largest.OldestRevision, lag.OldestRevision)}
 		}
-		out = append(out, response.ListedCluster{Cluster: set.NameClusters(groups, e.clusters)[0], State: e.state, Message: e.message, Lag: largest})
+		out = append(out, response.ListedCluster{Cluster: st.NameClusters(groups, e.clusters)[0], State: e.state, Message: e.message, Lag: largest})
 	}
 	return out
 }

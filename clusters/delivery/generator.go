@@ -13,26 +13,26 @@ import (
 )
 
 // generatorReport asks the leader about external generators, if there are any.
-func (o *Observer) generatorReport(ctx context.Context, set *state.Set, q plugin.Query) plugin.Report {
-	if o.Generators == nil || set.Len(intent.KindGenerator) == 0 {
+func (o *Observer) generatorReport(ctx context.Context, st *state.State, q plugin.Query) plugin.Report {
+	if o.Generators == nil || st.Len(intent.KindGenerator) == 0 {
 		return plugin.Report{}
 	}
-	q.Revision = set.Revision()
+	q.Revision = st.Revision()
 	return o.Generators.GeneratorReport(ctx, q)
 }
 
 // generatorStates returns the state of the clusters that have no current answer of an external
 // generator. If the leader does not answer, all clusters are pending.
-func (o *Observer) generatorStates(ctx context.Context, set *state.Set, generator intent.Path) map[intent.Path]response.IntentDelivery {
+func (o *Observer) generatorStates(ctx context.Context, st *state.State, generator intent.Path) map[intent.Path]response.IntentDelivery {
 	out := map[intent.Path]response.IntentDelivery{}
 	add := func(cluster intent.Path, state response.State, message string, problems ...response.IntentProblem) {
-		if set.Get(cluster) != nil { // the leader may be at another revision
+		if st.Get(cluster) != nil { // the leader may be at another revision
 			out[cluster] = response.IntentDelivery{State: state, Message: message, Problems: problems}
 		}
 	}
-	report := o.generatorReport(ctx, set, plugin.Query{Generator: generator})
+	report := o.generatorReport(ctx, st, plugin.Query{Generator: generator})
 	if !report.IsLeader {
-		for cluster := range set.List(intent.KindCluster, "") {
+		for cluster := range st.List(intent.KindCluster, "") {
 			add(cluster.Path, response.StatePending, "the leader of the store does not answer: try again")
 		}
 	}

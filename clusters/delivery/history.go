@@ -10,32 +10,32 @@ import (
 // and shares the work among the clusters that ask for the same revision.
 type history struct {
 	cache    *snapshot.Cache
-	current  *state.Set
+	current  *state.State
 	path     intent.Path // only the objects of this intent are built; "" for all
-	sets     map[intent.Revision]*state.Set
+	states   map[intent.Revision]*state.State
 	builders map[intent.Revision]func(cluster intent.Path) *snapshot.Snapshot
 }
 
-func (o *Observer) newHistory(set *state.Set, p intent.Path) *history {
+func (o *Observer) newHistory(st *state.State, p intent.Path) *history {
 	return &history{
-		cache: o.Snapshots, current: set, path: p,
-		sets: map[intent.Revision]*state.Set{set.Revision(): set}, builders: map[intent.Revision]func(intent.Path) *snapshot.Snapshot{},
+		cache: o.Snapshots, current: st, path: p,
+		states: map[intent.Revision]*state.State{st.Revision(): st}, builders: map[intent.Revision]func(intent.Path) *snapshot.Snapshot{},
 	}
 }
 
-// setAt returns the Set of a revision. It goes back from the nearest later one that it has.
-func (h *history) setAt(revision intent.Revision) *state.Set {
+// setAt returns the State of a revision. It goes back from the nearest later one that it has.
+func (h *history) setAt(revision intent.Revision) *state.State {
 	revision = min(revision, h.current.Revision())
-	if h.sets[revision] == nil {
+	if h.states[revision] == nil {
 		from := h.current
-		for r, set := range h.sets {
+		for r, st := range h.states {
 			if revision < r && r < from.Revision() {
-				from = set
+				from = st
 			}
 		}
-		h.sets[revision], _ = from.AsOf(revision)
+		h.states[revision], _ = from.AsOf(revision)
 	}
-	return h.sets[revision]
+	return h.states[revision]
 }
 
 // snapshotAt returns the configuration of a cluster at a revision, or nil if it was not registered.

@@ -19,8 +19,8 @@ type installerReport struct {
 
 // newInstallerReport compares the last report with the current bundle. It returns nil if no
 // installer has reported.
-func newInstallerReport(set *state.Set, summary *snapshot.Summary) *installerReport {
-	stored := set.ClusterStatus(summary.Cluster).Installer
+func newInstallerReport(st *state.State, summary *snapshot.Summary) *installerReport {
+	stored := st.ClusterStatus(summary.Cluster).Installer
 	if stored == nil {
 		return nil
 	}

@@ -43,7 +43,7 @@ func (e *evidence) clusterState(lag response.Lag, problems int) (response.State,
 			add(response.StatePending, reason)
 		}
 		if e.isViaAgent() && e.isAgentReportCurrent() && e.agent.Surplus > 0 {
-			add(response.StateUnverified, explainSurplus(e.agent.Surplus))
+			add(response.StateUnverified, explainExtraneous(e.agent.Surplus))
 		}
 		if e.installer == nil && e.summary.NeedsInstaller() {
 			add(response.StateUnverified, e.explainMissingInstaller())

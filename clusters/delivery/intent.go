@@ -31,29 +31,29 @@ func isWorse(a, b response.State) bool {
 // which it is still in force. It also returns the members of the groups, and the nodes that did not answer.
 // deletedAt is the revision that deleted the intent, or 0. An agent's report counts if it is about the
 // revision since, or a later one. Only the problems of intents that canRead allows count.
-func (o *Observer) Intent(ctx context.Context, set *state.Set, p intent.Path, deletedAt, since intent.Revision, canRead func(intent.Path) bool) (out []response.IntentDelivery, groups []response.ClusterGroup, silent []string) {
+func (o *Observer) Intent(ctx context.Context, st *state.State, p intent.Path, deletedAt, since intent.Revision, canRead func(intent.Path) bool) (out []response.IntentDelivery, groups []response.ClusterGroup, silent []string) {
 	var affected []intent.Path
 	if deletedAt == 0 {
-		affected = plan.ClustersOf(set, p)
+		affected = plan.ClustersOf(st, p)
 	}
 	var unanswered map[intent.Path]response.IntentDelivery
 	if p.Kind() == intent.KindGenerator && deletedAt == 0 {
-		unanswered = o.generatorStates(ctx, set, p)
+		unanswered = o.generatorStates(ctx, st, p)
 		affected = slices.Compact(slices.Sorted(slices.Values(slices.AppendSeq(slices.Clone(affected), maps.Keys(unanswered)))))
 	}
 	building, cancel := context.WithTimeout(ctx, o.BuildTimeout)
 	defer cancel()
-	removal := o.newRemoval(set, p, deletedAt, o.WaitForBuild(building, set.Revision()))
+	removal := o.newRemoval(st, p, deletedAt, o.WaitForBuild(building, st.Revision()))
 	listed := state.UniteClusters(affected, removal.formerClusters(affected))
 	if out = []response.IntentDelivery{}; len(listed) == 0 {
 		return out, nil, nil
 	}
 	o.waitForCache(building, func() bool {
 		isMissing := func(cluster intent.Path) bool { return o.Snapshots.Summary(cluster) == nil }
-		return o.isBuilt(set.Revision()) && (o.Snapshots.IsComplete() || !slices.ContainsFunc(listed, isMissing))
+		return o.isBuilt(st.Revision()) && (o.Snapshots.IsComplete() || !slices.ContainsFunc(listed, isMissing))
 	})
-	v := o.newView(ctx, set, listed...)
-	contents := v.newIntentContents(p, canRead, o.Snapshots.Builder(set, p))
+	v := o.newView(ctx, st, listed...)
+	contents := v.newIntentContents(p, canRead, o.Snapshots.Builder(st, p))
 	var all []*equalDeliveries
 	byKey := map[deliveryKey]*equalDeliveries{}
 	for _, cluster := range listed {
@@ -77,7 +77,7 @@ func (o *Observer) Intent(ctx context.Context, set *state.Set, p intent.Path, de
 		byKey[key].clusters = append(byKey[key].clusters, cluster)
 	}
 	for _, equal := range all {
-		for _, name := range set.NameClusters(&groups, equal.clusters) {
+		for _, name := range st.NameClusters(&groups, equal.clusters) {
 			d := equal.delivery
 			if d.Cluster = name; d.Problems == nil {
 				d.Problems = []response.IntentProblem{}
@@ -146,7 +146,7 @@ func (c *intentContents) of(cluster intent.Path, summary *snapshot.Summary) *int
 		out.refs = append(out.refs, refOf(o))
 		if i := slices.IndexFunc(out.newest, func(other *resource.Resource) bool { return other.Type == o.Type }); i < 0 {
 			out.newest = append(out.newest, o)
-		} else if lastChange(c.set, o) > lastChange(c.set, out.newest[i]) {
+		} else if lastChange(c.state, o) > lastChange(c.state, out.newest[i]) {
 			out.newest[i] = o
 		}
 	}
@@ -156,9 +156,9 @@ func (c *intentContents) of(cluster intent.Path, summary *snapshot.Summary) *int
 }
 
 // lastChange returns the revision at which an intent of an object was last written.
-func lastChange(set *state.Set, o *resource.Resource) (last intent.Revision) {
+func lastChange(st *state.State, o *resource.Resource) (last intent.Revision) {
 	for _, p := range o.Origins {
-		if origin := set.Get(p); origin != nil {
+		if origin := st.Get(p); origin != nil {
 			last = max(last, origin.Revision())
 		}
 	}
@@ -169,7 +169,7 @@ func lastChange(set *state.Set, o *resource.Resource) (last intent.Revision) {
 // problems. If the cache has not built the cluster yet, the objects are pending.
 func (c *intentContents) delivery(cluster intent.Path, since intent.Revision) (response.IntentDelivery, unique.Handle[string]) {
 	var summary *snapshot.Summary
-	if c.isBuilt(c.set.Revision()) { // before the summary, which may be newer
+	if c.isBuilt(c.state.Revision()) { // before the summary, which may be newer
 		summary = c.Snapshots.Summary(cluster)
 	}
 	content := c.of(cluster, summary)

@@ -10,13 +10,13 @@ import (
 )
 
 // JoinRequests returns the join requests of a collection. The denied ones come last.
-func JoinRequests(set *state.Set, collection intent.Path, now time.Time) []response.JoinRequest {
+func JoinRequests(st *state.State, collection intent.Path, now time.Time) []response.JoinRequest {
 	var waiting, denied []response.JoinRequest
-	for o, spec := range set.JoinRequests(collection, now) {
+	for o, spec := range st.JoinRequests(collection, now) {
 		cluster := o.Path.RequestedCluster()
 		request := response.JoinRequest{
 			Cluster: cluster.ClusterName(), Key: o.Path.Name(), Reason: spec.Reason, Address: spec.Address, Since: o.Metadata.CreatedAt,
-			SharedToken: spec.SharedToken, NameTaken: spec.SharedToken != "" && set.Get(cluster) != nil, Denied: spec.Denied,
+			SharedToken: spec.SharedToken, NameTaken: spec.SharedToken != "" && st.Get(cluster) != nil, Denied: spec.Denied,
 		}
 		if request.Denied {
 			denied = append(denied, request)
@@ -32,7 +32,7 @@ func (e *evidence) explainRefusal() string {
 	if e.xds.Connectivity == response.Connected {
 		return ""
 	}
-	requests := JoinRequests(e.set, intent.JoinRequestsOf(e.summary.Cluster), e.now)
+	requests := JoinRequests(e.state, intent.JoinRequestsOf(e.summary.Cluster), e.now)
 	switch {
 	case len(requests) == 0 && e.agent != nil && e.agent.Refusal != "":
 		return "the hub refuses its agent: " + e.agent.Refusal

@@ -14,7 +14,7 @@ import (
 
 // Store is the replicated store.
 type Store interface {
-	Set() *state.Set
+	State() *state.State
 	Ready() error
 	IsLeader() bool
 }
@@ -87,17 +87,17 @@ func (c *fleetCollector) Collect(metrics chan<- prometheus.Metric) {
 	gauge := func(d *prometheus.Desc, value float64, labels ...string) {
 		metrics <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, value, labels...)
 	}
-	set := c.store.Set()
+	st := c.store.State()
 	ctx, cancel := context.WithTimeout(context.Background(), maxScrapeWait)
 	defer cancel()
-	c.observer.WaitForBuild(ctx, set.Revision())
+	c.observer.WaitForBuild(ctx, st.Revision())
 	now := c.observer.Now()
 	connectivity, disconnected := map[response.Connectivity]int{}, make([]int, len(disconnectedPeriods))
 	behindClusters, behind := 0, map[clusterType]unacknowledged{}
 	states, installers := map[response.State]int{}, map[response.State]int{}
 	unused, heldBack := 0, 0
 	// The queries to the other nodes have a time limit of their own.
-	c.observer.VisitFleet(context.Background(), set, func(o *intent.Object, status *response.ClusterStatus, _ int) {
+	c.observer.VisitFleet(context.Background(), st, func(o *intent.Object, status *response.ClusterStatus, _ int) {
 		states[status.State]++
 		if status.Installer != nil {
 			installers[status.Installer.State]++

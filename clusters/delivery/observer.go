@@ -74,17 +74,17 @@ func (o *Observer) waitForCache(ctx context.Context, condition func() bool) bool
 
 // Snapshot returns the configuration of a cluster. If the cache does not hold it, it is built for
 // this call.
-func (o *Observer) Snapshot(set *state.Set, cluster intent.Path) *snapshot.Snapshot {
+func (o *Observer) Snapshot(st *state.State, cluster intent.Path) *snapshot.Snapshot {
 	if snap := o.Snapshots.Snapshot(cluster); snap != nil {
 		return snap
 	}
-	return o.Snapshots.Build(set, cluster)
+	return o.Snapshots.Build(st, cluster)
 }
 
 // view holds the reports of all nodes at one moment.
 type view struct {
 	*Observer
-	set     *state.Set
+	state   *state.State
 	now     time.Time
 	reports []clusters.MemberReport
 	silent  []string // nodes that did not answer
@@ -99,9 +99,9 @@ const maxDetailedReports = 200
 
 // newView asks the other nodes about some clusters. Without any, or with many, it asks about all
 // clusters, in less detail.
-func (o *Observer) newView(ctx context.Context, set *state.Set, only ...intent.Path) *view {
-	v := &view{Observer: o, set: set, now: o.Now(), wanted: map[wantedKey][]wantedVersion{}}
-	v.faultsOf = o.faults.Faults(set, v.now)
+func (o *Observer) newView(ctx context.Context, st *state.State, only ...intent.Path) *view {
+	v := &view{Observer: o, state: st, now: o.Now(), wanted: map[wantedKey][]wantedVersion{}}
+	v.faultsOf = o.faults.Faults(st, v.now)
 	if len(only) > maxDetailedReports {
 		only = nil
 	}
@@ -126,7 +126,7 @@ func (v *view) xdsStatus(cluster intent.Path) response.XDSStatus {
 type evidence struct {
 	faults func(intent.Path) []string // by the facts; only the state of a whole cluster depends on them
 
-	set       *state.Set
+	state     *state.State
 	now       time.Time
 	summary   *snapshot.Summary
 	xds       response.XDSStatus          // with the wanted version of each type
@@ -141,7 +141,7 @@ func (v *view) evidence(summary *snapshot.Summary) *evidence {
 	xds.Types = withWantedVersions(xds.Types, wanted)
 	lagging := applyLaggingReplicas(&xds, wanted)
 	return &evidence{
-		set: v.set, now: v.now, summary: summary, xds: xds, faults: v.faultsOf, lagging: lagging,
-		installer: newInstallerReport(v.set, summary), agent: newAgentReport(v.set, summary.Cluster),
+		state: v.state, now: v.now, summary: summary, xds: xds, faults: v.faultsOf, lagging: lagging,
+		installer: newInstallerReport(v.state, summary), agent: newAgentReport(v.state, summary.Cluster),
 	}
 }

@@ -27,13 +27,13 @@ type removal struct {
 	builders map[intent.Path]func(cluster intent.Path) *snapshot.Snapshot // of the current objects, by owner
 }
 
-func (o *Observer) newRemoval(set *state.Set, p intent.Path, deletedAt intent.Revision, isBuilt bool) *removal {
-	r := &removal{storedProgress: o.newStoredProgress(set, isBuilt), history: o.newHistory(set, p), path: p, deletedAt: deletedAt}
+func (o *Observer) newRemoval(st *state.State, p intent.Path, deletedAt intent.Revision, isBuilt bool) *removal {
+	r := &removal{storedProgress: o.newStoredProgress(st, isBuilt), history: o.newHistory(st, p), path: p, deletedAt: deletedAt}
 	r.builders = map[intent.Path]func(intent.Path) *snapshot.Snapshot{}
 	if p.Kind() == intent.KindGenerator { // its objects have no history
 		r.knownSince = deletedAt
 	} else if deletedAt > 0 {
-		r.knownSince, _ = set.ExactSince("")
+		r.knownSince, _ = st.ExactSince("")
 	}
 	return r
 }
@@ -44,7 +44,7 @@ func (r *removal) formerClusters(affected []intent.Path) (out []intent.Path) {
 	if r.deletedAt > 0 {
 		last = plan.ClustersOf(r.history.setAt(r.deletedAt-1), r.path)
 	}
-	for o := range r.set.List(intent.KindCluster, "") {
+	for o := range r.state.List(intent.KindCluster, "") {
 		if o.IsQuarantined() { // it will confirm nothing, so nobody may wait for it
 			continue
 		}
@@ -58,23 +58,23 @@ func (r *removal) formerClusters(affected []intent.Path) (out []intent.Path) {
 
 // mayHaveIntent reports whether the intent may be in a configuration that the cluster has acknowledged.
 func (r *removal) mayHaveIntent(cluster intent.Path) bool {
-	stored := r.set.ClusterStatus(cluster)
-	confirmed, installed := r.set.ConfirmedSnapshot(cluster).Revision, r.set.InstallerStatus(cluster).Revision
-	if !stored.IsEmpty() && r.isBeyondHistory(cluster, cmp.Or(confirmed, installed)) {
+	stored := r.state.ClusterStatus(cluster)
+	acknowledged, installed := r.state.AcknowledgedSnapshot(cluster).Revision, r.state.InstallerStatus(cluster).Revision
+	if !stored.IsEmpty() && r.isBeyondHistory(cluster, cmp.Or(acknowledged, installed)) {
 		return true
 	}
-	return slices.ContainsFunc([]intent.Revision{confirmed, installed, stored.LatestRevision()}, func(revision intent.Revision) bool {
+	return slices.ContainsFunc([]intent.Revision{acknowledged, installed, stored.LatestRevision()}, func(revision intent.Revision) bool {
 		return revision > 0 && len(plan.UnitsOfIntent(r.history.setAt(revision).ForCluster(cluster), cluster, r.path)) > 0
 	})
 }
 
 // isBeyondHistory reports whether a cluster that has confirmed a revision may have objects of the deleted
 // intent that the history does not know.
-func (r *removal) isBeyondHistory(cluster intent.Path, confirmed intent.Revision) bool {
-	if confirmed >= min(r.knownSince, r.deletedAt) {
+func (r *removal) isBeyondHistory(cluster intent.Path, acknowledged intent.Revision) bool {
+	if acknowledged >= min(r.knownSince, r.deletedAt) {
 		return false
 	}
-	_, isComplete := r.set.ExactSince(cluster)
+	_, isComplete := r.state.ExactSince(cluster)
 	return !isComplete
 }
 
@@ -116,9 +116,9 @@ func (r *removal) addTo(d *response.IntentDelivery, v *view, cluster intent.Path
 	if d.State != response.StateInSync && e.xds.Connectivity == response.Connected {
 		return // it is on its way, and a large fleet should not be built twice
 	}
-	confirmed := e.bundleRevision()
+	acknowledged := e.bundleRevision()
 	if e.usesXDS() {
-		confirmed = e.xdsRevision()
+		acknowledged = e.xdsRevision()
 	}
 	isListed := map[response.ObjectRef]bool{}
 	for _, ref := range d.Objects {
@@ -138,7 +138,7 @@ func (r *removal) addTo(d *response.IntentDelivery, v *view, cluster intent.Path
 		}
 	}
 	isSeen := e.xds.Connectivity != response.NeverSeen || e.installer != nil
-	if isSeen && !r.isSettled(cluster) && r.isBeyondHistory(cluster, confirmed) {
+	if isSeen && !r.isSettled(cluster) && r.isBeyondHistory(cluster, acknowledged) {
 		worsen(response.StateUnknown, "it may still be in force: the history does not have the last configuration that the cluster has confirmed")
 	}
 }
@@ -147,7 +147,7 @@ func (r *removal) addTo(d *response.IntentDelivery, v *view, cluster intent.Path
 func (r *removal) isStillWanted(v *view, cluster intent.Path, o formerObject) bool {
 	owner := intent.Path(o.Annotations[resource.IntentsAnnotation])
 	if r.builders[owner] == nil {
-		r.builders[owner] = v.Snapshots.Builder(r.set, owner)
+		r.builders[owner] = v.Snapshots.Builder(r.state, owner)
 	}
 	snap := r.builders[owner](cluster)
 	if snap == nil {
@@ -169,13 +169,13 @@ func (r *removal) possibleRevisions(e *evidence) []intent.Revision {
 	if revisions = append(revisions, received); e.installer != nil && e.installer.State != response.StateInSync {
 		revisions = append(revisions, e.installer.Revision)
 	}
-	hasSurplus := e.agent != nil && e.agent.Surplus > 0
+	hasExtraneous := e.agent != nil && e.agent.Surplus > 0
 	isDone := (!e.usesXDS() || e.xdsRevision() >= r.deletedAt) && e.installer != nil && e.installer.State == response.StateInSync
-	if r.deletedAt > 0 && (hasSurplus || !isDone) {
+	if r.deletedAt > 0 && (hasExtraneous || !isDone) {
 		revisions = append(revisions, r.deletedAt-1)
 	}
 	revisions = slices.DeleteFunc(revisions, func(revision intent.Revision) bool {
-		return revision == 0 || revision >= cmp.Or(r.deletedAt, r.set.Revision())
+		return revision == 0 || revision >= cmp.Or(r.deletedAt, r.state.Revision())
 	})
 	slices.Sort(revisions)
 	slices.Reverse(revisions)
@@ -222,21 +222,21 @@ func (e *evidence) xdsRemovalState(o formerObject, isReportCurrent bool, since i
 		return response.StateSent, "the agent has not reported on istiod yet" // its report is from before the object
 	}
 	if state == response.StateInSync && e.agent != nil && e.agent.Surplus > len(e.agent.SurplusObjects) {
-		return response.StateUnverified, explainSurplus(e.agent.Surplus) + ", of which the store knows only the first ones"
+		return response.StateUnverified, explainExtraneous(e.agent.Surplus) + ", of which the store knows only the first ones"
 	}
 	return state, cmp.Or(reason, "the cluster has not confirmed the removal")
 }
 
 // DeletedClusters lists the clusters that had a deleted intent, and that were deleted with it or later.
 // They keep their configuration, and report nothing.
-func DeletedClusters(set *state.Set, p intent.Path, deletedAt intent.Revision) []intent.Path {
-	for e := range set.History() {
+func DeletedClusters(st *state.State, p intent.Path, deletedAt intent.Revision) []intent.Path {
+	for e := range st.History() {
 		if e.Revision < deletedAt {
 			break
 		}
 		if e.Effect == intent.Deleted && e.Path.Kind() == intent.KindCluster {
-			before, _ := set.AsOf(deletedAt - 1)
-			return slices.DeleteFunc(plan.ClustersOf(before, p), func(cluster intent.Path) bool { return set.Get(cluster) != nil })
+			before, _ := st.AsOf(deletedAt - 1)
+			return slices.DeleteFunc(plan.ClustersOf(before, p), func(cluster intent.Path) bool { return st.Get(cluster) != nil })
 		}
 	}
 	return nil

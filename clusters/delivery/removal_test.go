@@ -52,7 +52,7 @@ func TestUndoneGrant(t *testing.T) {
 		t.Run(protocol, func(t *testing.T) {
 			r := newRig(t)
 			c := r.connect(c0, protocol)
-			confirm := func() {
+			acknowledge := func() {
 				if r.acknowledgeAll(c, c0); protocol == clusters.AgentProtocol {
 					r.agentReports(intent.AgentReport{})
 				}
@@ -61,7 +61,7 @@ func TestUndoneGrant(t *testing.T) {
 				snap := r.build(c0)
 				c.Sent("security.istio.io/AuthorizationPolicy", snap.XDSResources(resource.AuthorizationPolicy).Version(), snap.Revision)
 			}
-			confirm()
+			acknowledge()
 			r.put(path, fleettest.AccessPointSpec("PUT"))
 			send()
 			r.MustApply(t, fleettest.RemoveOp(path))
@@ -69,7 +69,7 @@ func TestUndoneGrant(t *testing.T) {
 				send()
 			}
 			expect(t, "without an answer", "Sent", r.states(path)["edge/c0"])
-			confirm()
+			acknowledge()
 			expect(t, "with one", "", r.states(path)["edge/c0"])
 		})
 	}
@@ -90,7 +90,7 @@ func TestDeletionInBundle(t *testing.T) {
 
 // TestDeletionOfSecondClient checks that a revocation does not wait for an offline cluster whose objects stay the same.
 func TestDeletionOfSecondClient(t *testing.T) {
-	second := inboundPath + "/clients/kiosk"
+	second := servicePath + "/clients/kiosk"
 	r := newRig(t)
 	spec := fleettest.ClientSpec()
 	spec.AppLabel, spec.ServiceAccount = "app=kiosk", "kiosk"

@@ -24,8 +24,8 @@ import (
 
 var (
 	c0          = fleettest.ClusterPath(0)
-	inboundPath = fleettest.InboundPath(0, 0)
-	clientPath  = inboundPath + "/clients/c"
+	servicePath = fleettest.ServicePath(0, 0)
+	clientPath  = servicePath + "/clients/c"
 	accessPath  = clientPath + "/access-points/ap"
 )
 
@@ -61,9 +61,9 @@ func expect(t *testing.T, what string, want, got any) {
 func (r *rig) put(p intent.Path, spec intent.Spec) { r.MustApply(r.t, fleettest.PutOp(r.t, p, spec)) }
 
 func (r *rig) setPort(port int) {
-	spec := fleettest.InboundSpec(0)
+	spec := fleettest.ServiceSpec(0)
 	spec.Port = port
-	r.put(inboundPath, spec)
+	r.put(servicePath, spec)
 }
 
 // putNetworkPolicy stores an intent whose object only an installer can deliver.
@@ -76,7 +76,7 @@ func (r *rig) putNetworkPolicy() intent.Path {
 }
 
 func (r *rig) build(cluster intent.Path) *snapshot.Snapshot {
-	return r.observer.Snapshots.Build(r.Set(), cluster)
+	return r.observer.Snapshots.Build(r.State(), cluster)
 }
 
 func (r *rig) connect(cluster intent.Path, protocol string) *clusters.Connection {
@@ -85,7 +85,7 @@ func (r *rig) connect(cluster intent.Path, protocol string) *clusters.Connection
 
 // store verifies and stores updates, as a node does.
 func (r *rig) store(updates ...intent.ClusterStatus) {
-	if err := r.Run(rules.Command{Kind: rules.Acknowledge, Acknowledgments: r.observer.Verify(r.Set(), updates...)}); err != nil {
+	if err := r.Run(rules.Command{Kind: rules.Acknowledge, Acknowledgments: r.observer.Verify(r.State(), updates...)}); err != nil {
 		r.t.Fatal(err)
 	}
 }
@@ -132,7 +132,7 @@ func (r *rig) install(channel intent.Delivery) {
 }
 
 func (r *rig) status() response.ClusterStatus {
-	return r.observer.Cluster(r.t.Context(), r.Set(), c0, func(...intent.Path) bool { return true })
+	return r.observer.Cluster(r.t.Context(), r.State(), c0, func(...intent.Path) bool { return true })
 }
 
 // clusterState returns the state and the message in the cluster's status.
@@ -143,7 +143,7 @@ func (r *rig) clusterState() string {
 
 // stateInFleet is like clusterState, but reads the fleet's status.
 func (r *rig) stateInFleet() string {
-	for _, c := range r.observer.Fleet(r.t.Context(), r.Set(), 10).NeedsAttention {
+	for _, c := range r.observer.Fleet(r.t.Context(), r.State(), 10).NeedsAttention {
 		if c.Cluster == c0.ClusterName() {
 			return string(c.State) + " " + c.Message
 		}
@@ -172,12 +172,12 @@ func (r *rig) stateMetric() map[string]float64 {
 
 // deliveries returns the delivery of a stored or deleted intent to all clusters.
 func (r *rig) deliveries(p intent.Path) []response.IntentDelivery {
-	set := r.Set()
+	st := r.State()
 	var deletedAt intent.Revision
-	if set.Get(p) == nil {
-		deletedAt = set.LastDeletion(p).Revision
+	if st.Get(p) == nil {
+		deletedAt = st.LastDeletion(p).Revision
 	}
-	out, _, _ := r.observer.Intent(r.t.Context(), set, p, deletedAt, set.Revision(), func(intent.Path) bool { return true })
+	out, _, _ := r.observer.Intent(r.t.Context(), st, p, deletedAt, st.Revision(), func(intent.Path) bool { return true })
 	return out
 }
 

@@ -18,11 +18,11 @@ import (
 // Rollout returns the states of the clusters that have got the change of a rollout, even if they
 // have lost it since, by provider/cluster. It does not wait for the snapshot cache: clusters that
 // it has not built are Pending.
-func (o *Observer) Rollout(ctx context.Context, set *state.Set, rollout *intent.Object) map[string]response.RolloutCluster {
+func (o *Observer) Rollout(ctx context.Context, st *state.State, rollout *intent.Object) map[string]response.RolloutCluster {
 	spec, isBuilt := rollout.Spec.(*intent.RolloutSpec), o.isBuilt(rollout.Revision())
-	watched := watchedClusters(set, spec)
-	changed := sync.OnceValue(func() map[intent.Path]map[response.ObjectRef]bool { return o.changedObjects.of(set, rollout) })
-	v, out := o.newView(ctx, set, watched...), make(map[string]response.RolloutCluster, len(watched))
+	watched := watchedClusters(st, spec)
+	changed := sync.OnceValue(func() map[intent.Path]map[response.ObjectRef]bool { return o.changedObjects.of(st, rollout) })
+	v, out := o.newView(ctx, st, watched...), make(map[string]response.RolloutCluster, len(watched))
 	snapshots := map[snapshot.ViewID]*snapshot.Snapshot{}
 	for _, cluster := range watched {
 		summary := o.Snapshots.Summary(cluster)
@@ -31,16 +31,16 @@ func (o *Observer) Rollout(ctx context.Context, set *state.Set, rollout *intent.
 			continue
 		}
 		e := v.evidence(summary)
-		out[cluster.ClusterName()] = RolloutState(set, spec, cluster, RolloutEvidence{
+		out[cluster.ClusterName()] = RolloutState(st, spec, cluster, RolloutEvidence{
 			XDSStatus: e.xds, NeedsInstaller: summary.HasAmbientPods(),
 			IsBundleCurrent: e.installer != nil && e.installer.State != response.StatePending,
 			IsReportCurrent: e.isAgentReportCurrent(),
 			Attribution: Attribution{
-				Set: set, Rollout: rollout,
+				State: st, Rollout: rollout,
 				Changed: func() map[response.ObjectRef]bool { return changed()[cluster] },
 				Snapshot: func() *snapshot.Snapshot {
 					if snapshots[summary.View()] == nil {
-						snapshots[summary.View()] = o.Snapshot(set, cluster)
+						snapshots[summary.View()] = o.Snapshot(st, cluster)
 					}
 					return snapshots[summary.View()]
 				},
@@ -63,10 +63,10 @@ type RolloutEvidence struct {
 
 // watchedClusters returns the existing clusters that have got the change of a rollout, even if they
 // have lost it since. It leaves out quarantined ones.
-func watchedClusters(set *state.Set, r *intent.RolloutSpec) (out []intent.Path) {
+func watchedClusters(st *state.State, r *intent.RolloutSpec) (out []intent.Path) {
 	for _, step := range r.Progress.Steps {
 		for _, name := range step.Clusters {
-			if cluster := intent.ParseClusterName(name); step.StartRevision > 0 && set.Get(cluster) != nil && !set.IsQuarantined(cluster) {
+			if cluster := intent.ParseClusterName(name); step.StartRevision > 0 && st.Get(cluster) != nil && !st.IsQuarantined(cluster) {
 				out = append(out, cluster)
 			}
 		}
@@ -75,15 +75,15 @@ func watchedClusters(set *state.Set, r *intent.RolloutSpec) (out []intent.Path) 
 }
 
 // RolloutState returns the state of a cluster that has got the change of a rollout. It is pure.
-func RolloutState(set *state.Set, r *intent.RolloutSpec, cluster intent.Path, d RolloutEvidence) response.RolloutCluster {
+func RolloutState(st *state.State, r *intent.RolloutSpec, cluster intent.Path, d RolloutEvidence) response.RolloutCluster {
 	name := cluster.ClusterName()
 	step := r.Progress.Steps[slices.IndexFunc(r.Progress.Steps, func(s waves.Step) bool { return s.Has(name) })]
-	c := confirmation{RolloutEvidence: d, require: r.Strategy.Require, since: intent.Revision(step.StartRevision), known: r.KnownFailures[name]}
+	c := acknowledgment{RolloutEvidence: d, require: r.Strategy.Require, since: intent.Revision(step.StartRevision), known: r.KnownFailures[name]}
 	if step.RollbackRevision > 0 {
 		c.since = intent.Revision(step.RollbackRevision)
 	}
-	hasXDS := set.ForCluster(cluster).Get(cluster).Spec.(*intent.ClusterSpec).Delivery != intent.DeliverBundle
-	installer := set.ClusterStatus(cluster).Installer
+	hasXDS := st.ForCluster(cluster).Get(cluster).Spec.(*intent.ClusterSpec).Delivery != intent.DeliverBundle
+	installer := st.ClusterStatus(cluster).Installer
 	if installer != nil {
 		c.checkInstaller(installer)
 	}
@@ -97,8 +97,8 @@ func RolloutState(set *state.Set, r *intent.RolloutSpec, cluster intent.Path, d 
 	}
 	// A rollback does not wait for the istiod behind an agent. The lack of that istiod may be the
 	// reason for the rollback, and the agent no longer serves the change to any istiod.
-	if step.RollbackRevision == 0 && (hasXDS && hasAgent(set, cluster, &d.XDSStatus) || c.require == waves.ProxiesInSync) {
-		c.checkAgent(set.AgentStatus(cluster), acknowledged)
+	if step.RollbackRevision == 0 && (hasXDS && hasAgent(st, cluster, &d.XDSStatus) || c.require == waves.ProxiesInSync) {
+		c.checkAgent(st.AgentStatus(cluster), acknowledged)
 	}
 	switch {
 	case c.rejection != "":
@@ -113,9 +113,9 @@ func RolloutState(set *state.Set, r *intent.RolloutSpec, cluster intent.Path, d 
 	return response.RolloutCluster{State: response.StateDisconnected, Message: c.missing}
 }
 
-// confirmation checks the reports of one cluster. Each counts if it is about the current
+// acknowledgment checks the reports of one cluster. Each counts if it is about the current
 // configuration, or about any since the cluster's step: a busy cluster is always a little behind.
-type confirmation struct {
+type acknowledgment struct {
 	RolloutEvidence
 	require waves.Requirement
 	since   intent.Revision
@@ -125,10 +125,10 @@ type confirmation struct {
 	isUnverified       bool   // missing is an error that the agent has reported
 }
 
-func (c *confirmation) miss(reason string) { c.missing = cmp.Or(c.missing, reason) }
+func (c *acknowledgment) miss(reason string) { c.missing = cmp.Or(c.missing, reason) }
 
 // checkTypes checks the answers over xDS, and returns the latest revision that was acknowledged.
-func (c *confirmation) checkTypes() (latest intent.Revision) {
+func (c *acknowledgment) checkTypes() (latest intent.Revision) {
 	for _, t := range c.Types {
 		kind, acked := path.Base(t.Type), cmp.Or(t.Acknowledged, &response.VersionAt{})
 		latest = max(latest, acked.Revision)
@@ -144,7 +144,7 @@ func (c *confirmation) checkTypes() (latest intent.Revision) {
 	return latest
 }
 
-func (c *confirmation) checkInstaller(report *intent.InstallerStatus) {
+func (c *acknowledgment) checkInstaller(report *intent.InstallerStatus) {
 	if report.Error != "" {
 		c.miss("its agent can't apply objects: " + report.Error)
 		return
@@ -158,7 +158,7 @@ func (c *confirmation) checkInstaller(report *intent.InstallerStatus) {
 
 // checkAgent checks the agent's report on istiod. An agent reports the revision of its last
 // update, which is older than the step if the change has nothing for xDS.
-func (c *confirmation) checkAgent(agent intent.AgentStatus, acknowledged intent.Revision) {
+func (c *acknowledgment) checkAgent(agent intent.AgentStatus, acknowledged intent.Revision) {
 	if c.missing != "" {
 		return
 	}
@@ -177,7 +177,7 @@ func (c *confirmation) checkAgent(agent intent.AgentStatus, acknowledged intent.
 	}
 }
 
-func (c *confirmation) checkFailures(complaint string, count int, failures []intent.FailedObject) {
+func (c *acknowledgment) checkFailures(complaint string, count int, failures []intent.FailedObject) {
 	for _, f := range failures {
 		if c.rejection != "" || slices.Contains(c.known.Objects, f) || !c.Attribution.includes(f) {
 			continue

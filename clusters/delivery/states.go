@@ -35,17 +35,17 @@ type States struct {
 }
 
 // NewStates waits for the snapshot cache like [Observer.Fleet]. Only the problems of intents that canRead allows count.
-func (o *Observer) NewStates(ctx context.Context, set *state.Set, canRead func(intent.Path) bool) *States {
-	o.waitForCache(ctx, func() bool { return o.isBuilt(set.Revision()) && o.Snapshots.IsComplete() })
+func (o *Observer) NewStates(ctx context.Context, st *state.State, canRead func(intent.Path) bool) *States {
+	o.waitForCache(ctx, func() bool { return o.isBuilt(st.Revision()) && o.Snapshots.IsComplete() })
 	var only []intent.Path
-	if set.Len(intent.KindCluster) <= maxDetailedReports {
-		for cluster := range set.List(intent.KindCluster, "") {
+	if st.Len(intent.KindCluster) <= maxDetailedReports {
+		for cluster := range st.List(intent.KindCluster, "") {
 			only = append(only, cluster.Path)
 		}
 	}
 	return &States{
-		view: o.newView(ctx, set, only...), stored: o.newStoredProgress(set, o.isBuilt(set.Revision())), history: o.newHistory(set, ""),
-		failures: o.generatorReport(ctx, set, plugin.Query{}).FailureCounts, canRead: canRead, isInSync: map[intent.Path]bool{},
+		view: o.newView(ctx, st, only...), stored: o.newStoredProgress(st, o.isBuilt(st.Revision())), history: o.newHistory(st, ""),
+		failures: o.generatorReport(ctx, st, plugin.Query{}).FailureCounts, canRead: canRead, isInSync: map[intent.Path]bool{},
 	}
 }
 
@@ -77,18 +77,18 @@ func (s *IntentState) add(state response.State, clusters int) {
 
 // Intent returns the state of a stored intent on the clusters that it affects, or on which it is still in force.
 func (s *States) Intent(ctx context.Context, p intent.Path) (out IntentState) {
-	v, revision := s.view, s.view.set.Revision()
+	v, revision := s.view, s.view.state.Revision()
 	if p.Kind() == intent.KindGenerator { // it also waits for answers, of which only the leader knows
-		deliveries, groups, _ := v.Intent(ctx, v.set, p, 0, revision, s.canRead)
+		deliveries, groups, _ := v.Intent(ctx, v.state, p, 0, revision, s.canRead)
 		for _, d := range deliveries {
 			out.add(d.State, len(response.ExpandClusters([]string{d.Cluster}, groups)))
 		}
 		s.Deliveries += out.Total
 		return out
 	}
-	contents, removal := v.newIntentContents(p, s.canRead, s.builderOf(cmp.Or(p.Inbound(), p))), v.newRemoval(v.set, p, 0, s.stored.isBuilt)
-	removal.storedProgress, removal.history.sets = s.stored, s.history.sets // neither depends on the intent
-	affected := plan.ClustersOf(v.set, p)
+	contents, removal := v.newIntentContents(p, s.canRead, s.builderOf(cmp.Or(p.Service(), p))), v.newRemoval(v.state, p, 0, s.stored.isBuilt)
+	removal.storedProgress, removal.history.states = s.stored, s.history.states // neither depends on the intent
+	affected := plan.ClustersOf(v.state, p)
 	for _, cluster := range affected {
 		if s.isClusterInSync(cluster) {
 			out.add(response.StateInSync, 1)
@@ -118,7 +118,7 @@ func (s *States) builderOf(p intent.Path) func(cluster intent.Path) *snapshot.Sn
 	if p != s.builtIntent {
 		s.builtIntent, s.built = p, map[intent.Path]*snapshot.Snapshot{}
 	}
-	build := s.view.Snapshots.Builder(s.view.set, p)
+	build := s.view.Snapshots.Builder(s.view.state, p)
 	return func(cluster intent.Path) *snapshot.Snapshot {
 		if s.built[cluster] == nil {
 			s.built[cluster] = build(cluster)

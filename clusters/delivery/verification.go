@@ -9,19 +9,19 @@ import (
 )
 
 // Verify returns acknowledgments as the store may keep them. The report of an installer or an agent names its own
-// revision, by which it confirms rollouts, retentions and deletions. It keeps that revision only if its hash is
+// revision, by which it confirms rollouts, draining routes and deletions. It keeps that revision only if its hash is
 // that of a configuration which the cluster was sent, and otherwise gets revision 0, which confirms nothing.
 // Acknowledgments over xDS stay as they are, because their stream knows what it has sent.
-func (o *Observer) Verify(set *state.Set, acknowledgments ...intent.ClusterStatus) []intent.ClusterStatus {
-	out, h := slices.Clone(acknowledgments), o.newHistory(set, "")
+func (o *Observer) Verify(st *state.State, acknowledgments ...intent.ClusterStatus) []intent.ClusterStatus {
+	out, h := slices.Clone(acknowledgments), o.newHistory(st, "")
 	for i, a := range out {
 		if a.Installer != nil {
 			out[i].Installer = new(*a.Installer)
-			out[i].Installer.Revision = o.verifiedRevision(h, a.Cluster, a.Installer.Acknowledgment, set.InstallerStatus(a.Cluster).Acknowledgment, isBundleHash)
+			out[i].Installer.Revision = o.verifiedRevision(h, a.Cluster, a.Installer.Acknowledgment, st.InstallerStatus(a.Cluster).Acknowledgment, isBundleHash)
 		}
 		if a.Agent != nil {
 			out[i].Agent = new(*a.Agent)
-			out[i].Agent.Revision = o.verifiedRevision(h, a.Cluster, a.Agent.Acknowledgment, set.AgentStatus(a.Cluster).Acknowledgment, isXDSHash)
+			out[i].Agent.Revision = o.verifiedRevision(h, a.Cluster, a.Agent.Acknowledgment, st.AgentStatus(a.Cluster).Acknowledgment, isXDSHash)
 		}
 	}
 	return out

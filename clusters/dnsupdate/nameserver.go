@@ -128,7 +128,7 @@ func (s *nameServer) serial(ctx context.Context) (uint32, error) {
 			return soa.Serial, nil
 		}
 	}
-	return 0, s.newRefusal(dns.RcodeNotAuth, "does not have the zone")
+	return 0, s.newRejection(dns.RcodeNotAuth, "does not have the zone")
 }
 
 // content holds the records of a zone that matter here.
@@ -169,7 +169,7 @@ func (s *nameServer) transfer(ctx context.Context, names map[string]bool) (*cont
 	}
 	switch {
 	case err != nil && strings.Contains(err.Error(), "rcode"): // package dns has no other way to tell
-		return nil, s.newRefusal(dns.RcodeNotAuth, "refuses to transfer it: allow the transfer for the TSIG key %s", key)
+		return nil, s.newRejection(dns.RcodeNotAuth, "refuses to transfer it: allow the transfer for the TSIG key %s", key)
 	case err != nil:
 		return nil, s.unreachable(err)
 	}
@@ -210,10 +210,10 @@ type change struct {
 func (s *nameServer) update(ctx context.Context, changes []change) error {
 	m := s.newUpdate(changes)
 	if m.Len() > dns.MaxMsgSize-512 { // leaves room for the signature
-		return &refusal{codeTooLarge, "the name has more addresses than a DNS message can hold"}
+		return &rejection{codeTooLarge, "the name has more addresses than a DNS message can hold"}
 	}
 	_, err := s.send(ctx, m)
-	switch refused := (*refusal)(nil); {
+	switch refused := (*rejection)(nil); {
 	case err == nil:
 		s.metrics.updates.WithLabelValues(s.zone.Name, "accepted").Inc()
 	case errors.As(err, &refused):

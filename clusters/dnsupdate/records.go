@@ -13,8 +13,8 @@ import (
 
 // recordsOf returns the records that a name should have, and the host names of gateways
 // that they can't lead to.
-func recordsOf(set *state.Set, name string) (records []response.DNSRecord, omitted []string) {
-	wanted, omitted := plan.DNSRecords(set, name)
+func recordsOf(st *state.State, name string) (records []response.DNSRecord, omitted []string) {
+	wanted, omitted := plan.DNSRecords(st, name)
 	for _, r := range wanted {
 		records = append(records, response.DNSRecord{Type: r.RecordType, Values: slices.Clone(r.Targets)})
 	}

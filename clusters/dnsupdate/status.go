@@ -36,11 +36,11 @@ func (u *Updater) Report(names []string) Report {
 
 // Status returns the state of those names that the server publishes itself, in order. It
 // asks the leader.
-func (u *Updater) Status(ctx context.Context, set *state.Set, names []string) []response.DNSName {
+func (u *Updater) Status(ctx context.Context, st *state.State, names []string) []response.DNSName {
 	var out []response.DNSName
 	notes := map[string]string{}
 	for _, name := range names {
-		records, omitted := recordsOf(set, name)
+		records, omitted := recordsOf(st, name)
 		if len(records) == 0 {
 			continue // no cluster has provider rfc2136, or the problems of the cluster give the reason
 		}

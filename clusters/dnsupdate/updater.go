@@ -15,8 +15,8 @@ import (
 
 // Store is the replicated store.
 type Store interface {
-	Set() *state.Set
-	// Changed returns a channel that is closed when Set next changes.
+	State() *state.State
+	// Changed returns a channel that is closed when State next changes.
 	Changed() <-chan struct{}
 	// Since returns the transactions after a revision, in order. It returns false if
 	// it no longer has all of them.
@@ -57,17 +57,17 @@ func (u *Updater) Run(ctx context.Context) error {
 	if len(u.config.Settings.Zones) == 0 {
 		return nil
 	}
-	set := u.config.Store.Set()
+	st := u.config.Store.State()
 	owner := u.config.Settings.Owner
 	if owner == "" {
-		owner = set.StoreID()
+		owner = st.StoreID()
 	}
 	var zones []*zone
 	for _, settings := range u.config.Settings.Zones {
 		zones = append(zones, newZone(settings, owner, &u.config, u.metrics))
 	}
 	u.setZones(zones)
-	u.publish(set, externalNames(set))
+	u.publish(st, externalNames(st))
 	var running sync.WaitGroup
 	for _, z := range zones {
 		running.Go(func() { z.run(ctx) })
@@ -77,9 +77,9 @@ func (u *Updater) Run(ctx context.Context) error {
 	u.config.Logger.Info("this member updates the DNS zones", "zones", len(zones))
 	for {
 		changed := u.config.Store.Changed()
-		if next := u.config.Store.Set(); next != set {
-			u.publish(next, u.affectedNames(set, next))
-			set = next
+		if next := u.config.Store.State(); next != st {
+			u.publish(next, u.affectedNames(st, next))
+			st = next
 			backoff.Sleep(ctx, changeDelay)
 		}
 		select {
@@ -91,29 +91,29 @@ func (u *Updater) Run(ctx context.Context) error {
 }
 
 // publish tells the zones which records some names should have.
-func (u *Updater) publish(set *state.Set, names map[string]bool) {
+func (u *Updater) publish(st *state.State, names map[string]bool) {
 	zones := u.currentZones()
 	for name := range names {
 		if z := zoneOf(zones, name); z != nil {
-			records, _ := recordsOf(set, name)
+			records, _ := recordsOf(st, name)
 			z.set(name, records)
 		}
 	}
 }
 
-// externalNames returns all external names of a Set.
-func externalNames(set *state.Set) map[string]bool {
+// externalNames returns all external names of a State.
+func externalNames(st *state.State) map[string]bool {
 	names := map[string]bool{}
-	for inbound := range set.List(intent.KindInbound, "") {
-		if host := set.ExternalHost(inbound); host != "" {
+	for service := range st.List(intent.KindService, "") {
+		if host := st.ExternalHost(service); host != "" {
 			names[host] = true
 		}
 	}
 	return names
 }
 
-// affectedNames returns the external names that the changes between two Sets concern.
-func (u *Updater) affectedNames(old, next *state.Set) map[string]bool {
+// affectedNames returns the external names that the changes between two States concern.
+func (u *Updater) affectedNames(old, next *state.State) map[string]bool {
 	transactions, ok := u.config.Store.Since(old.Revision())
 	if !ok || next.Revision() < old.Revision() {
 		names := externalNames(next)
@@ -127,9 +127,9 @@ func (u *Updater) affectedNames(old, next *state.Set) map[string]bool {
 	names := map[string]bool{}
 	units, _ := affected.Units(old, next, affected.ChangesOf(transactions))
 	for _, unit := range units {
-		for _, set := range []*state.Set{old, next} {
-			if o := set.Get(unit); o != nil && o.Kind() == intent.KindInbound {
-				names[set.ExternalHost(o)] = true
+		for _, st := range []*state.State{old, next} {
+			if o := st.Get(unit); o != nil && o.Kind() == intent.KindService {
+				names[st.ExternalHost(o)] = true
 			}
 		}
 	}

@@ -258,7 +258,7 @@ func (z *zone) pendingChanges() []change {
 // in smaller messages, to find the names that it refuses.
 func (z *zone) send(ctx context.Context, changes []change) error {
 	err := z.server.update(ctx, changes)
-	var refused *refusal
+	var refused *rejection
 	switch {
 	case err == nil:
 		z.refused = 0
@@ -294,7 +294,7 @@ func (z *zone) send(ctx context.Context, changes []change) error {
 
 // refuse marks a name as refused. It returns an error if the name server seems to
 // refuse all names.
-func (z *zone) refuse(c change, refused *refusal) error {
+func (z *zone) refuse(c change, refused *rejection) error {
 	z.mu.Lock()
 	n, message := z.names[c.name], refused.message
 	if refused.isUnmetPrerequisite() {
@@ -349,7 +349,7 @@ func (z *zone) status(name string) (response.DNSName, bool) {
 // effectiveState returns the state of a name. If the zone can't be updated, that is the
 // reason why a name is pending. The caller holds mu.
 func (z *zone) effectiveState(n *publishedName) (response.DNSState, string) {
-	refused := (*refusal)(nil)
+	refused := (*rejection)(nil)
 	switch {
 	case n.state != response.DNSPending || z.err == nil:
 		return n.state, n.message

@@ -23,7 +23,7 @@ type memberStore struct{ Store }
 
 func (memberStore) IsLeader() bool { return true }
 
-func (memberStore) Set() *state.Set { return state.NewSet() }
+func (memberStore) State() *state.State { return state.New() }
 
 func newTestZone(t testing.TB) *zone {
 	t.Helper()
@@ -168,7 +168,7 @@ func TestZoneError(t *testing.T) {
 		want response.DNSState
 	}{
 		{errors.New("no route to host"), response.DNSPending},
-		{&refusal{dns.RcodeNotAuth, "it does not know the key"}, response.DNSFailed},
+		{&rejection{dns.RcodeNotAuth, "it does not know the key"}, response.DNSFailed},
 	} {
 		z.setError(context.Background(), test.err)
 		s, _ := z.status("web.example.com")
@@ -188,7 +188,7 @@ func TestMessageOfRefusedName(t *testing.T) {
 	z.set("taken.example.com", oneAddress)
 	z.set("denied.example.com", oneAddress)
 	for name, code := range map[string]int{"taken.example.com": dns.RcodeYXRrset, "denied.example.com": dns.RcodeRefused} {
-		if err := z.refuse(change{name: name}, &refusal{code, "no"}); err != nil {
+		if err := z.refuse(change{name: name}, &rejection{code, "no"}); err != nil {
 			t.Fatal(err)
 		}
 		z.set(name, oneAlias)

@@ -19,37 +19,37 @@ import (
 // A finding refuses the call only if all calls fail. It makes the verdict unknown if some may fail, or if the
 // facts may be out of date.
 type CallExaminer struct {
-	Set *state.Set
+	State *state.State
 	// HasCurrentFacts reports whether the agent of a cluster would have reported a change.
 	HasCurrentFacts func(cluster intent.Path) bool
 	// CanSee reports whether the reader may know the effects of some intents on a cluster.
 	CanSee func(cluster intent.Path, intents ...intent.Path) bool
 }
 
-// callExamination is the examination of one leg of a call.
-type callExamination struct {
+// callChecks is the examination of one leg of a call.
+type callChecks struct {
 	*CallExaminer
 	traffic.Leg
 	destination    *response.Destination
-	inbound        *intent.InboundSpec
-	client, server *examination
+	service        *intent.ServiceSpec
+	client, server *checks
 	isRemote       bool
 	warnings       []string
 }
 
 // Examine changes the hops of a destination by the facts. It returns notes about the facts that it lacks.
 func (x *CallExaminer) Examine(leg traffic.Leg, d *response.Destination) (notes []string) {
-	if leg.To == "" || x.Set.Get(leg.From) == nil || x.Set.Get(leg.To) == nil {
+	if leg.To == "" || x.State.Get(leg.From) == nil || x.State.Get(leg.To) == nil {
 		return nil
 	}
-	c := &callExamination{
-		CallExaminer: x, Leg: leg, destination: d, inbound: leg.Service.Spec.(*intent.InboundSpec),
-		client: x.newExamination(leg.From), server: x.newExamination(leg.To), isRemote: leg.From != leg.To,
+	c := &callChecks{
+		CallExaminer: x, Leg: leg, destination: d, service: leg.Service.Spec.(*intent.ServiceSpec),
+		client: x.newChecks(leg.From), server: x.newChecks(leg.To), isRemote: leg.From != leg.To,
 	}
 	if c.isRemote {
 		c.server.callers = [][]intent.Path{{leg.From}}
 	}
-	if c.inbound.HasSidecar() {
+	if c.service.HasSidecar() {
 		c.examineClient()
 		c.examineConnection()
 	}
@@ -60,10 +60,10 @@ func (x *CallExaminer) Examine(leg traffic.Leg, d *response.Destination) (notes 
 	return append(c.warnings, c.notes()...)
 }
 
-func (x *CallExaminer) newExamination(cluster intent.Path) *examination {
-	e := &examination{
-		needs: &needs{cluster: cluster, record: x.Set.Get(cluster).Spec.(*intent.ClusterSpec)},
-		set:   x.Set, cache: newIntentCache(), facts: x.Set.Facts(cluster).Facts,
+func (x *CallExaminer) newChecks(cluster intent.Path) *checks {
+	e := &checks{
+		needs: &needs{cluster: cluster, record: x.State.Get(cluster).Spec.(*intent.ClusterSpec)},
+		state: x.State, cache: newIntentCache(), facts: x.State.Facts(cluster).Facts,
 	}
 	if e.facts != nil && e.facts.Kubernetes != nil {
 		e.indexWorkloads()
@@ -72,7 +72,7 @@ func (x *CallExaminer) newExamination(cluster intent.Path) *examination {
 }
 
 // errorsOf runs some checks, and returns their errors by the name of the check. Of several, the first counts.
-func (e *examination) errorsOf(run func()) map[string]*response.ClusterFinding {
+func (e *checks) errorsOf(run func()) map[string]*response.ClusterFinding {
 	out := map[string]*response.ClusterFinding{}
 	if e.findings = nil; e.facts != nil {
 		run()
@@ -86,7 +86,7 @@ func (e *examination) errorsOf(run func()) map[string]*response.ClusterFinding {
 }
 
 // istioErrors returns the errors in the settings of the cluster's istiods.
-func (e *examination) istioErrors() map[string]*response.ClusterFinding {
+func (e *checks) istioErrors() map[string]*response.ClusterFinding {
 	return e.errorsOf(func() {
 		for _, m := range e.facts.Meshes {
 			e.checkMesh(m)
@@ -98,11 +98,11 @@ func (e *examination) istioErrors() map[string]*response.ClusterFinding {
 }
 
 // examineWorkload returns the pods of a workload of an app, and its errors.
-func (e *examination) examineWorkload(w workload, group intent.Path, app string) (pods []intent.PodFacts, errs map[string]*response.ClusterFinding) {
+func (e *checks) examineWorkload(w workload, group intent.Path, app string) (pods []intent.PodFacts, errs map[string]*response.ClusterFinding) {
 	if f := e.factsOf(w.Workload); f != nil {
 		pods = f.Pods
 	}
-	plane := e.set.DataPlane(group, app, e.set.Get(e.cluster))
+	plane := e.state.DataPlane(group, app, e.state.Get(e.cluster))
 	e.apps = []placedApp{{dataPlane: plane}}
 	return pods, e.errorsOf(func() { e.checkWorkload(w, plane) })
 }
@@ -115,7 +115,7 @@ func all[T any](list []T, matches func(T) bool) bool {
 func isOutsideMesh(p intent.PodFacts) bool { return p.DataPlane == "" }
 
 // examineClient checks that the client's pods resolve the name, and have the identity of their intents.
-func (c *callExamination) examineClient() {
+func (c *callChecks) examineClient() {
 	e, w := c.client, workload{Workload: intent.Workload{Namespace: c.Namespace, Selector: c.AppLabel}, path: c.Group, account: c.Account, isInMesh: true}
 	pods, errs := e.examineWorkload(w, c.Group, c.App)
 	istio := e.istioErrors()
@@ -144,13 +144,13 @@ func (c *callExamination) examineClient() {
 		}
 	}
 	if finding != nil {
-		c.judgeIdentities(finding, cause, domains, accounts)
+		c.evaluateIdentities(finding, cause, domains, accounts)
 	}
 }
 
-// judgeIdentities asks the service's policies about the identities that the client's pods really have. A wrong
+// evaluateIdentities asks the service's policies about the identities that the client's pods really have. A wrong
 // identity does no harm at a service that admits it, too.
-func (c *callExamination) judgeIdentities(f *response.ClusterFinding, cause response.Cause, domains, accounts []string) {
+func (c *callChecks) evaluateIdentities(f *response.ClusterFinding, cause response.Cause, domains, accounts []string) {
 	var verdicts []response.Verdict
 	accounts = slices.Compact(accounts)
 	for _, domain := range slices.Compact(domains) {
@@ -168,14 +168,14 @@ func (c *callExamination) judgeIdentities(f *response.ClusterFinding, cause resp
 }
 
 // examineConnection checks the gateway between the clusters, and that their proxies trust each other.
-func (c *callExamination) examineConnection() {
+func (c *callChecks) examineConnection() {
 	e, istio := c.server, c.server.istioErrors()
 	c.reportSettings(e, istio)
 	c.report(e, istio[checkTrustDomain], response.HopTLS, response.CauseTrustDomain, false)
 	if !c.isRemote {
 		return
 	}
-	hasSidecars := c.Set.DataPlane(c.Group, c.App, c.Set.Get(c.From)) == intent.Sidecar
+	hasSidecars := c.State.DataPlane(c.Group, c.App, c.State.Get(c.From)) == intent.Sidecar
 	gateways := e.record.GatewaysOf(intent.EastWest)
 	if i := slices.IndexFunc(gateways, func(g *intent.Gateway) bool { return len(g.Addresses) > 0 }); i >= 0 && hasSidecars { // callers dial this one
 		e.gateways = gateways[i : i+1]
@@ -195,7 +195,7 @@ func (c *callExamination) examineConnection() {
 }
 
 // reportSettings reports the settings with which an istiod may ignore or misplace the generated objects.
-func (c *callExamination) reportSettings(e *examination, errs map[string]*response.ClusterFinding) {
+func (c *callChecks) reportSettings(e *checks, errs map[string]*response.ClusterFinding) {
 	kind := response.HopRoute
 	if e == c.server {
 		kind = response.HopPolicy
@@ -206,38 +206,38 @@ func (c *callExamination) reportSettings(e *examination, errs map[string]*respon
 }
 
 // examineService checks the service's pods, and its Kubernetes Service if the call passes that.
-func (c *callExamination) examineService() {
-	e, group, inbounds := c.server, c.Set.Get(c.Service.Path.Group()), c.Set.InboundsOfService(c.Service)
-	if group == nil || len(inbounds) == 0 { // the service was deleted, or only a rollout has it
+func (c *callChecks) examineService() {
+	e, group, services := c.server, c.State.Get(c.Service.Path.Group()), c.State.IntentsOfService(c.Service)
+	if group == nil || len(services) == 0 { // the service was deleted, or only a rollout has it
 		return
 	}
-	w := serviceWorkload(c.Set, group, c.Service)
+	w := serviceWorkload(c.State, group, c.Service)
 	w.ports = slices.DeleteFunc(slices.Clone(w.ports), func(p intent.ServicePort) bool { return p.Port != c.Port })
 	if f := e.workloads[w.Workload]; f != nil && f.Service != nil { // pods without a policy don't make calls fail
 		facts, service := *f, *f.Service
 		facts.Service, service.HasOtherPods = &service, false
 		e.workloads[w.Workload] = &facts
 	}
-	pods, errs := e.examineWorkload(w, group.Path, c.inbound.App)
+	pods, errs := e.examineWorkload(w, group.Path, c.service.App)
 	c.report(e, errs[checkPods], response.HopRoute, response.CauseNoReadyPod, true)
 	c.report(e, errs[checkInjection], response.HopTLS, response.CauseNoSidecar, c.isRemote && all(pods, isOutsideMesh))
 	c.report(e, errs[checkServiceAccount], response.HopTLS, response.CauseServiceAccount, all(pods, func(p intent.PodFacts) bool { return p.ServiceAccount != w.account }))
 	c.report(e, errs[checkPortName], response.HopRoute, response.CauseWrongPort, false)
 
 	// The global name leads straight to the pods if the intents have their ports. A routing rule may choose pods, too.
-	spec := intent.ServiceSpec(inbounds)
+	spec := intent.MergeServiceSpecs(services)
 	selectsPods := spec.HasSidecar() && (spec.Headless || all(spec.AllPorts(), func(p intent.ServicePort) bool { return p.TargetPort != 0 }))
 	if selectsPods && c.isRemote && e.apps[0].dataPlane == intent.Sidecar {
 		return
 	}
-	isNeeded := !selectsPods && len(plan.RoutingRules(c.Set, inbounds)) == 0
+	isNeeded := !selectsPods && len(plan.RoutingRules(c.State, services)) == 0
 	c.report(e, errs[checkService], response.HopRoute, response.CauseNoKubernetesService, isNeeded)
 	c.report(e, errs[checkTargetPort], response.HopRoute, response.CauseWrongPort, false)
 	c.keepWarning(e, checkTargetPort)
 }
 
 // keepWarning makes a note of a warning among the latest findings. It may be the cause, but healthy clusters have it, too.
-func (c *callExamination) keepWarning(e *examination, check string) {
+func (c *callChecks) keepWarning(e *checks, check string) {
 	for _, f := range e.findings {
 		if f.Level == response.LevelWarning && f.Check == check && c.CanSee(e.cluster, f.Intent) {
 			c.warnings = append(c.warnings, e.cluster.ClusterName()+" reports: "+f.Message)
@@ -247,7 +247,7 @@ func (c *callExamination) keepWarning(e *examination, check string) {
 
 // report puts a finding, which may be nil, in the place of a hop. It keeps a hop that refuses the call already, or
 // whose doubt is at least as strong.
-func (c *callExamination) report(e *examination, f *response.ClusterFinding, kind response.HopKind, cause response.Cause, failsAll bool) {
+func (c *callChecks) report(e *checks, f *response.ClusterFinding, kind response.HopKind, cause response.Cause, failsAll bool) {
 	i := slices.IndexFunc(c.destination.Hops, func(h response.Hop) bool { return h.Kind == kind })
 	if f == nil || i < 0 {
 		return
@@ -261,7 +261,7 @@ func (c *callExamination) report(e *examination, f *response.ClusterFinding, kin
 	}
 }
 
-func (c *callExamination) outcomeOf(e *examination, f *response.ClusterFinding, cause response.Cause, failsAll bool) response.Outcome {
+func (c *callChecks) outcomeOf(e *checks, f *response.ClusterFinding, cause response.Cause, failsAll bool) response.Outcome {
 	name := e.cluster.ClusterName()
 	o := response.Outcome{Verdict: response.VerdictUnknown, Cause: cause, Fix: f.Fix, Message: name + " reports: " + strings.TrimSuffix(f.Message, ".")}
 	if !c.CanSee(e.cluster, f.Intent) {
@@ -274,14 +274,14 @@ func (c *callExamination) outcomeOf(e *examination, f *response.ClusterFinding, 
 }
 
 // notes says which facts were not checked, or may be out of date.
-func (c *callExamination) notes() (notes []string) {
+func (c *callChecks) notes() (notes []string) {
 	var silent []string
-	for _, e := range []*examination{c.client, c.server} {
+	for _, e := range []*checks{c.client, c.server} {
 		switch name := e.cluster.ClusterName(); {
 		case e.facts == nil:
 			silent = append(silent, name)
 		case !c.HasCurrentFacts(e.cluster):
-			notes = append(notes, fmt.Sprintf("The facts of %s may be out of date: its agent last reported at %s.", name, c.Set.AgentStatus(e.cluster).At.UTC().Format(time.RFC3339)))
+			notes = append(notes, fmt.Sprintf("The facts of %s may be out of date: its agent last reported at %s.", name, c.State.AgentStatus(e.cluster).At.UTC().Format(time.RFC3339)))
 		case len(e.facts.Errors) > 0 || len(e.facts.Meshes) == 0 || e.facts.Kubernetes == nil:
 			notes = append(notes, fmt.Sprintf("Some facts of %s are unknown: `meshwright doctor %[1]s` says why.", name))
 		case len(e.missing) > 0:

@@ -17,22 +17,22 @@ import (
 func readAllOn(intent.Path, ...intent.Path) bool { return true }
 
 // explainCall explains the call of the client in a store of newStore, whose clusters are all in sync.
-func explainCall(t *testing.T, set *state.Set, canSeeFacts func(intent.Path, ...intent.Path) bool) *response.Explanation {
+func explainCall(t *testing.T, st *state.State, canSeeFacts func(intent.Path, ...intent.Path) bool) *response.Explanation {
 	t.Helper()
 	examiner := &doctor.CallExaminer{
-		Set: set, CanSee: canSeeFacts,
-		HasCurrentFacts: func(cluster intent.Path) bool { return set.AgentStatus(cluster).At.Equal(fleettest.Epoch) },
+		State: st, CanSee: canSeeFacts,
+		HasCurrentFacts: func(cluster intent.Path) bool { return st.AgentStatus(cluster).At.Equal(fleettest.Epoch) },
 	}
-	e, err := traffic.Explain(t.Context(), traffic.Inquiry{
-		Set: set, CanSee: readAllOn, Examine: examiner.Examine,
+	e, err := traffic.Explain(t.Context(), traffic.QueryContext{
+		State: st, CanSee: readAllOn, Examine: examiner.Examine,
 		Confirmed: func(clusters ...intent.Path) map[intent.Path]intent.Revision {
 			revisions := map[intent.Path]intent.Revision{}
 			for _, cluster := range clusters {
-				revisions[cluster] = set.Revision()
+				revisions[cluster] = st.Revision()
 			}
 			return revisions
 		},
-	}, traffic.Question{Client: "p/ca/v1/g0/client", Service: fleettest.InboundPath(0, 0), Method: "GET", Path: "/"})
+	}, traffic.Question{Client: "p/ca/v1/g0/client", Service: fleettest.ServicePath(0, 0), Method: "GET", Path: "/"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -55,11 +55,11 @@ func describeCall(e *response.Explanation) string {
 // TestHiddenFacts checks that a reader learns that a call fails, but nothing of pods whose intents they may not see.
 func TestHiddenFacts(t *testing.T) {
 	m, server := newStore(t, nil), fleettest.ClusterPath(0)
-	facts := healthyFacts(m.Set(), server)
+	facts := healthyFacts(m.State(), server)
 	facts.Kubernetes.Workloads[1].Pods[0].ServiceAccount = "secret"
 	acknowledge(t, m, report(server, facts, fleettest.Epoch)...)
 	for _, canSee := range []bool{true, false} {
-		e := explainCall(t, m.Set(), func(intent.Path, ...intent.Path) bool { return canSee })
+		e := explainCall(t, m.State(), func(intent.Path, ...intent.Path) bool { return canSee })
 		text, err := json.Marshal(e)
 		if err != nil || e.Verdict != response.VerdictRefused || strings.Contains(string(text), "secret") != canSee {
 			t.Errorf("a reader for whom CanSee is %t gets %s: %v", canSee, text, err)
@@ -76,10 +76,10 @@ func TestFaultOnOneOfLikeClusters(t *testing.T) {
 		}
 	})
 	server := fleettest.ClusterPath(0)
-	facts := healthyFacts(m.Set(), server)
+	facts := healthyFacts(m.State(), server)
 	facts.Kubernetes.Workloads[1].HasReadyPod = false
 	acknowledge(t, m, report(server, facts, fleettest.Epoch)...)
-	if e := explainCall(t, m.Set(), readAllOn); e.Verdict == response.VerdictRefused {
+	if e := explainCall(t, m.State(), readAllOn); e.Verdict == response.VerdictRefused {
 		t.Errorf("the call is %s", describeCall(e))
 	}
 }

@@ -12,8 +12,8 @@ const maxClockSkew = 5 * time.Minute
 
 // compareClocks warns if the agent's clock is off. The agent's link does not depend on it, but
 // the certificates of the mesh do.
-func (e *examination) compareClocks() {
-	report := e.set.AgentStatus(e.cluster).Report
+func (e *checks) compareClocks() {
+	report := e.state.AgentStatus(e.cluster).Report
 	if report == nil {
 		return
 	}

@@ -29,14 +29,14 @@ type ownFaults struct {
 
 // Faults returns a function that lists the faults of a cluster in set. Only one goroutine may use
 // the function, and callers must not modify its results.
-func (c *FaultCache) Faults(set *state.Set, now time.Time) func(cluster intent.Path) []string {
+func (c *FaultCache) Faults(st *state.State, now time.Time) func(cluster intent.Path) []string {
 	trusts := map[listKey][]trust{}
 	return func(cluster intent.Path) []string {
-		facts := set.Facts(cluster).Facts
+		facts := st.Facts(cluster).Facts
 		if facts == nil {
 			return nil
 		}
-		faults := c.ownFaults(set, cluster, facts)
+		faults := c.ownFaults(st, cluster, facts)
 		own, isKnown := trustOf(facts)
 		if !isKnown {
 			return faults.checks
@@ -44,7 +44,7 @@ func (c *FaultCache) Faults(set *state.Set, now time.Time) func(cluster intent.P
 		for _, list := range faults.peers {
 			peers, isListed := trusts[keyOf(list)]
 			if !isListed {
-				peers = distinctTrusts(set, list, now)
+				peers = distinctTrusts(st, list, now)
 				trusts[keyOf(list)] = peers
 			}
 			if slices.ContainsFunc(peers, func(peer trust) bool { return !own.allowsMutualTLS(peer) }) {
@@ -55,22 +55,22 @@ func (c *FaultCache) Faults(set *state.Set, now time.Time) func(cluster intent.P
 	}
 }
 
-func (c *FaultCache) ownFaults(set *state.Set, cluster intent.Path, facts *intent.ClusterFacts) ownFaults {
+func (c *FaultCache) ownFaults(st *state.State, cluster intent.Path, facts *intent.ClusterFacts) ownFaults {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.intents == nil || set.Revision() > c.revision {
-		c.revision, c.intents, c.clusters = set.Revision(), newIntentCache(), map[intent.Path]ownFaults{}
+	if c.intents == nil || st.Revision() > c.revision {
+		c.revision, c.intents, c.clusters = st.Revision(), newIntentCache(), map[intent.Path]ownFaults{}
 	}
-	if set.Revision() < c.revision { // a request that began before the last write must not empty the cache
-		return newOwnFaults(c.intents.examine(set, cluster))
+	if st.Revision() < c.revision { // a request that began before the last write must not empty the cache
+		return newOwnFaults(c.intents.examine(st, cluster))
 	}
 	if c.clusters[cluster].facts != facts {
-		c.clusters[cluster] = newOwnFaults(c.intents.examine(set, cluster))
+		c.clusters[cluster] = newOwnFaults(c.intents.examine(st, cluster))
 	}
 	return c.clusters[cluster]
 }
 
-func newOwnFaults(e *examination) ownFaults {
+func newOwnFaults(e *checks) ownFaults {
 	out := ownFaults{facts: e.facts, peers: slices.Concat(e.callers, e.callees)}
 	for _, f := range e.findings {
 		if f.Level == response.LevelError && !slices.Contains(out.checks, f.Check) {

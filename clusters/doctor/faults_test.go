@@ -30,7 +30,7 @@ func newChain(t testing.TB, shops int) *fleettest.MemoryStore {
 	}
 	var all []intent.ClusterStatus
 	for i := range shops + 1 {
-		all = append(all, report(fleettest.ClusterPath(i), healthyFacts(m.Set(), fleettest.ClusterPath(i)), fleettest.Epoch)...)
+		all = append(all, report(fleettest.ClusterPath(i), healthyFacts(m.State(), fleettest.ClusterPath(i)), fleettest.Epoch)...)
 	}
 	acknowledge(t, m, all...)
 	return m
@@ -41,7 +41,7 @@ func newChain(t testing.TB, shops int) *fleettest.MemoryStore {
 func TestFaultCache(t *testing.T) {
 	m, cache, now := newChain(t, 3), &doctor.FaultCache{}, fleettest.Epoch
 	changeFacts := func(i int, change func(*intent.ClusterFacts)) {
-		facts := healthyFacts(m.Set(), fleettest.ClusterPath(i))
+		facts := healthyFacts(m.State(), fleettest.ClusterPath(i))
 		change(facts)
 		now = now.Add(time.Second)
 		acknowledge(t, m, report(fleettest.ClusterPath(i), facts, now)...)
@@ -59,12 +59,12 @@ func TestFaultCache(t *testing.T) {
 		{"an intent", func() {
 			client := fleettest.ClientSpec()
 			client.ServiceAccount = "till"
-			m.MustApply(t, fleettest.PutOp(t, fleettest.InboundPath(0, 3)+"/clients/c", client))
+			m.MustApply(t, fleettest.PutOp(t, fleettest.ServicePath(0, 3)+"/clients/c", client))
 		}, "[] [DNSCapture ServiceAccount] [ServiceAccount] [ServiceAccount]"},
 	} {
 		step.change()
 		var got []string
-		faults := cache.Faults(m.Set(), now)
+		faults := cache.Faults(m.State(), now)
 		for i := range 4 {
 			got = append(got, fmt.Sprint(faults(fleettest.ClusterPath(i))))
 		}
@@ -76,10 +76,10 @@ func TestFaultCache(t *testing.T) {
 
 // BenchmarkFaults measures the share of the facts in one status of a fleet with 10,000 shops.
 func BenchmarkFaults(b *testing.B) {
-	set := newChain(b, 10_000).Set()
+	st := newChain(b, 10_000).State()
 	pass := func(cache *doctor.FaultCache) {
-		faults := cache.Faults(set, fleettest.Epoch)
-		for o := range set.List(intent.KindCluster, "") {
+		faults := cache.Faults(st, fleettest.Epoch)
+		for o := range st.List(intent.KindCluster, "") {
 			if found := faults(o.Path); len(found) > 0 {
 				b.Fatal(o.Path, found)
 			}
@@ -89,7 +89,7 @@ func BenchmarkFaults(b *testing.B) {
 		for b.Loop() {
 			pass(&doctor.FaultCache{})
 		}
-		text, _ := json.Marshal(set.Facts(fleettest.ClusterPath(1)).Facts)
+		text, _ := json.Marshal(st.Facts(fleettest.ClusterPath(1)).Facts)
 		b.ReportMetric(float64(len(text)), "B/shop")
 	})
 	b.Run("idle", func(b *testing.B) {

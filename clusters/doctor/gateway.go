@@ -9,7 +9,7 @@ import (
 )
 
 // checkGateways checks the gateways that calls pass.
-func (e *examination) checkGateways() {
+func (e *checks) checkGateways() {
 	if len(e.callers) > 0 && e.record.Gateway(intent.EastWest) == nil {
 		e.add(response.LevelError, checkGateway, e.cluster, "Add it to the record, and install it.", "Other clusters call this one, and its record has no east-west gateway.")
 	}
@@ -20,7 +20,7 @@ func (e *examination) checkGateways() {
 	}
 }
 
-func (e *examination) checkGateway(g *intent.Gateway, f *intent.WorkloadFacts) {
+func (e *checks) checkGateway(g *intent.Gateway, f *intent.WorkloadFacts) {
 	name := g.Namespace + "/" + g.Name
 	install := "Install the gateway with the output of `meshwright cluster values " + e.cluster.ClusterName() + " --gateway " + g.Name + "`, or correct the record."
 	switch {
@@ -60,7 +60,7 @@ func (e *examination) checkGateway(g *intent.Gateway, f *intent.WorkloadFacts) {
 
 // checkAddresses compares the addresses of a gateway's Service with those of the record. An address
 // that differs is only a warning, because NAT or a DNS name may lead from one to the other.
-func (e *examination) checkAddresses(g *intent.Gateway, s *intent.ServiceFacts, usesNodePort bool) {
+func (e *checks) checkAddresses(g *intent.Gateway, s *intent.ServiceFacts, usesNodePort bool) {
 	name, actual := g.Namespace+"/"+g.Name, slices.Concat(s.Addresses, s.NodeAddresses)
 	const correctRecord = "Write the gateway's address into the record."
 	unknown := slices.DeleteFunc(slices.Clone(g.Addresses), func(a string) bool { return slices.Contains(actual, a) })

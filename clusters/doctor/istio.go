@@ -28,7 +28,7 @@ func (n *needs) hasSidecars() bool {
 }
 
 // checkMesh checks the release and the mesh configuration of an istiod.
-func (e *examination) checkMesh(m intent.MeshFacts) {
+func (e *checks) checkMesh(m intent.MeshFacts) {
 	stated, isStated := e.istio().MinorRelease()
 	if running, isKnown := (&intent.IstioInstall{Version: m.Release}).MinorRelease(); isStated && isKnown && running < stated {
 		e.add(response.LevelWarning, checkRelease, e.cluster, "Correct istio.version in the record, or upgrade Istio.",
@@ -73,7 +73,7 @@ func normalization(setting string) string {
 }
 
 // checkIstiods checks the pods and the namespace of the istiods.
-func (e *examination) checkIstiods(k *intent.KubernetesFacts) {
+func (e *checks) checkIstiods(k *intent.KubernetesFacts) {
 	if len(k.Istiods) == 0 {
 		return
 	}
@@ -106,7 +106,7 @@ func (e *examination) checkIstiods(k *intent.KubernetesFacts) {
 }
 
 // refusesCallers reports whether a caller has a trust domain that a mesh configuration does not list.
-func (e *examination) refusesCallers(m intent.MeshFacts) bool {
+func (e *checks) refusesCallers(m intent.MeshFacts) bool {
 	isUnlisted := func(domain string) bool {
 		return domain != e.record.TrustDomain && !slices.Contains(m.TrustDomainAliases, domain) && !slices.Contains(m.OtherTrustDomains, domain)
 	}
@@ -114,15 +114,15 @@ func (e *examination) refusesCallers(m intent.MeshFacts) bool {
 }
 
 // hasCallerIn reports whether the trust domain of a calling cluster matches.
-func (e *examination) hasCallerIn(matches func(domain string) bool) bool {
+func (e *checks) hasCallerIn(matches func(domain string) bool) bool {
 	return slices.ContainsFunc(e.callers, func(list []intent.Path) bool { return slices.ContainsFunc(e.trustDomainsOf(list), matches) })
 }
 
-func (e *examination) trustDomainsOf(clusters []intent.Path) []string {
+func (e *checks) trustDomainsOf(clusters []intent.Path) []string {
 	key := keyOf(clusters)
 	if _, isKnown := e.cache.trustDomains[key]; !isKnown {
 		domains := map[string]bool{}
-		for _, o := range e.set.RecordsOf(clusters) {
+		for _, o := range e.state.RecordsOf(clusters) {
 			if o != nil { // a rollout may add the cluster
 				domains[o.Spec.(*intent.ClusterSpec).TrustDomain] = true
 			}
@@ -133,7 +133,7 @@ func (e *examination) trustDomainsOf(clusters []intent.Path) []string {
 }
 
 // checkLocalities compares the labels of the nodes with the region and the zone of the record.
-func (e *examination) checkLocalities(localities []intent.Locality) {
+func (e *checks) checkLocalities(localities []intent.Locality) {
 	var wrong []string
 	for _, l := range localities {
 		if e.record.Region != "" && l.Region != e.record.Region || e.record.Zone != "" && l.Zone != e.record.Zone {

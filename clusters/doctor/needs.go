@@ -45,9 +45,9 @@ type workload struct {
 
 // call stands for all calls of one app to the services of another that have the same scope.
 type call struct {
-	key    callKey
-	reach  state.Reach
-	client *intent.Object
+	key        callKey
+	visibility state.Visibility
+	client     *intent.Object
 }
 
 type callKey struct {
@@ -56,18 +56,18 @@ type callKey struct {
 	scope                    intent.Scope
 }
 
-// appCache lets clusters share the needs of their apps. Rollouts give some clusters another Set.
+// appCache lets clusters share the needs of their apps. Rollouts give some clusters another State.
 type appCache map[appKey]*app
 
 type appKey struct {
-	set   *state.Set
+	state *state.State
 	group intent.Path
 	name  string
 }
 
 // Workloads returns the workloads whose facts the agent of a cluster should report, in a fixed order.
-func Workloads(set *state.Set, cluster intent.Path) []intent.Workload {
-	out, n := []intent.Workload{}, appCache{}.needsOf(set, cluster)
+func Workloads(st *state.State, cluster intent.Path) []intent.Workload {
+	out, n := []intent.Workload{}, appCache{}.needsOf(st, cluster)
 	for _, g := range n.gateways {
 		out = append(out, gatewayWorkload(g))
 	}
@@ -92,40 +92,40 @@ func gatewayWorkload(g *intent.Gateway) intent.Workload {
 }
 
 // needsOf returns the needs of a cluster. Its cost does not depend on the size of the fleet.
-func (c appCache) needsOf(set *state.Set, cluster intent.Path) *needs {
-	set = set.ForCluster(cluster)
-	n, object := &needs{cluster: cluster, record: &intent.ClusterSpec{}}, set.Get(cluster)
+func (c appCache) needsOf(st *state.State, cluster intent.Path) *needs {
+	st = st.ForCluster(cluster)
+	n, object := &needs{cluster: cluster, record: &intent.ClusterSpec{}}, st.Get(cluster)
 	if object == nil {
 		return n
 	}
 	n.record = object.Spec.(*intent.ClusterSpec)
 	isExposed, hasEgress, isSeen := false, false, map[intent.Path]bool{}
-	for o := range set.SelectingCluster(cluster) {
+	for o := range st.SelectingCluster(cluster) {
 		group, isGroup := o.Spec.(*intent.GroupSpec)
 		if !isGroup || isSeen[o.Path] {
 			continue
 		}
 		isSeen[o.Path] = true
 		for _, p := range group.Placements {
-			if !set.Includes(p.Choice(), object) {
+			if !st.Includes(p.ClusterSelector(), object) {
 				continue
 			}
-			key := appKey{set, o.Path, p.App}
+			key := appKey{st, o.Path, p.App}
 			if c[key] == nil {
-				c[key] = newApp(set, o, p.App)
+				c[key] = newApp(st, o, p.App)
 			}
 			a := c[key]
-			plane := set.DataPlane(o.Path, p.App, object)
+			plane := st.DataPlane(o.Path, p.App, object)
 			n.apps = append(n.apps, placedApp{a, plane})
 			isExposed, hasEgress = isExposed || a.isExposed, hasEgress || a.hasEgress
 			if !plane.HasSidecars() {
 				continue // ambient calls stay within the cluster
 			}
 			for _, in := range a.incoming {
-				n.callers = n.addPeers(n.callers, in.reach.RemoteCallersOf(in.client, cluster))
+				n.callers = n.addPeers(n.callers, in.visibility.RemoteCallersOf(in.client, cluster))
 			}
 			for _, out := range a.outgoing {
-				n.callees = n.addPeers(n.callees, out.reach.ServersFor(cluster))
+				n.callees = n.addPeers(n.callees, out.visibility.ServersFor(cluster))
 			}
 		}
 	}
@@ -158,59 +158,59 @@ type listKey struct {
 
 func keyOf(list []intent.Path) listKey { return listKey{&list[0], len(list)} }
 
-func newApp(set *state.Set, group *intent.Object, name string) *app {
+func newApp(st *state.State, group *intent.Object, name string) *app {
 	a := &app{}
-	for in := range set.List(intent.KindInbound, group.Path) {
-		spec := in.Spec.(*intent.InboundSpec)
+	for in := range st.List(intent.KindService, group.Path) {
+		spec := in.Spec.(*intent.ServiceSpec)
 		if spec.App != name {
 			continue
 		}
 		a.isExposed = a.isExposed || spec.ExternalSupport
-		a.workloads = append(a.workloads, serviceWorkload(set, group, in))
-		for client := range set.List(intent.KindClient, in.Path) {
-			a.incoming = addCall(a.incoming, set, in, client)
+		a.workloads = append(a.workloads, serviceWorkload(st, group, in))
+		for client := range st.List(intent.KindClient, in.Path) {
+			a.incoming = addCall(a.incoming, st, in, client)
 		}
 	}
-	clients := slices.Collect(set.List(intent.KindClient, group.Path))
-	for p := range set.CrossGroupClients(group.Path) {
-		clients = append(clients, set.Get(p))
+	clients := slices.Collect(st.List(intent.KindClient, group.Path))
+	for p := range st.CrossGroupClients(group.Path) {
+		clients = append(clients, st.Get(p))
 	}
 	for _, client := range clients {
 		spec := client.Spec.(*intent.ClientSpec)
 		if spec.App != name || intent.ClientGroup(client) != group.Path {
 			continue
 		}
-		in := set.Get(client.Path.Inbound())
-		a.outgoing = addCall(a.outgoing, set, in, client)
+		in := st.Get(client.Path.Service())
+		a.outgoing = addCall(a.outgoing, st, in, client)
 		account := cmp.Or(spec.ServiceAccount, group.Spec.(*intent.GroupSpec).ServiceAccounts[name])
-		for _, namespace := range set.ClientNamespaces(client) {
+		for _, namespace := range st.ClientNamespaces(client) {
 			a.workloads = append(a.workloads, workload{
 				Workload: intent.Workload{Namespace: namespace, Selector: spec.AppLabel},
-				path:     client.Path, account: account, isInMesh: in.Spec.(*intent.InboundSpec).HasSidecar(),
+				path:     client.Path, account: account, isInMesh: in.Spec.(*intent.ServiceSpec).HasSidecar(),
 			})
 		}
 	}
-	for o := range set.List(intent.KindOutbound, group.Path) {
-		spec := o.Spec.(*intent.OutboundSpec)
+	for o := range st.List(intent.KindExternalService, group.Path) {
+		spec := o.Spec.(*intent.ExternalServiceSpec)
 		a.hasEgress = a.hasEgress || spec.App == name && spec.EgressGateway
 	}
 	return a
 }
 
-func serviceWorkload(set *state.Set, group, inbound *intent.Object) workload {
-	spec := inbound.Spec.(*intent.InboundSpec)
+func serviceWorkload(st *state.State, group, service *intent.Object) workload {
+	spec := service.Spec.(*intent.ServiceSpec)
 	return workload{
-		Workload: intent.Workload{Namespace: set.Namespace(inbound.Path), Selector: spec.AppLabel, Service: spec.ServiceName},
-		path:     inbound.Path, account: group.Spec.(*intent.GroupSpec).ServiceAccounts[spec.App], ports: spec.AllPorts(), isInMesh: spec.HasSidecar(),
+		Workload: intent.Workload{Namespace: st.Namespace(service.Path), Selector: spec.AppLabel, Service: spec.ServiceName},
+		path:     service.Path, account: group.Spec.(*intent.GroupSpec).ServiceAccounts[spec.App], ports: spec.AllPorts(), isInMesh: spec.HasSidecar(),
 	}
 }
 
 // addCall adds the call of a client, unless a like one is there or it can't use mutual TLS.
-func addCall(calls []call, set *state.Set, in, client *intent.Object) []call {
-	spec, reach := in.Spec.(*intent.InboundSpec), set.Reach(in)
-	key := callKey{in.Path.Group(), intent.ClientGroup(client), spec.App, client.Spec.(*intent.ClientSpec).App, reach.Scope()}
+func addCall(calls []call, st *state.State, in, client *intent.Object) []call {
+	spec, visibility := in.Spec.(*intent.ServiceSpec), st.Visibility(in)
+	key := callKey{in.Path.Group(), intent.ClientGroup(client), spec.App, client.Spec.(*intent.ClientSpec).App, visibility.Scope()}
 	if !spec.HasSidecar() || slices.ContainsFunc(calls, func(c call) bool { return c.key == key }) {
 		return calls
 	}
-	return append(calls, call{key, reach, client})
+	return append(calls, call{key, visibility, client})
 }

@@ -28,9 +28,9 @@ func trustOf(f *intent.ClusterFacts) (t trust, isKnown bool) {
 }
 
 // currentTrust is like trustOf, but is also false if the cluster's agent has stopped reporting.
-func currentTrust(set *state.Set, cluster intent.Path, now time.Time) (trust, bool) {
-	t, isKnown := trustOf(set.Facts(cluster).Facts)
-	return t, isKnown && now.Sub(set.AgentStatus(cluster).At) <= clusters.MaxReportAge
+func currentTrust(st *state.State, cluster intent.Path, now time.Time) (trust, bool) {
+	t, isKnown := trustOf(st.Facts(cluster).Facts)
+	return t, isKnown && now.Sub(st.AgentStatus(cluster).At) <= clusters.MaxReportAge
 }
 
 // allowsMutualTLS reports whether each of two meshes accepts a root of the other. While a mesh has
@@ -42,10 +42,10 @@ func (t trust) accepts(peer trust) bool {
 }
 
 // distinctTrusts returns the different current roots of some clusters.
-func distinctTrusts(set *state.Set, list []intent.Path, now time.Time) (out []trust) {
+func distinctTrusts(st *state.State, list []intent.Path, now time.Time) (out []trust) {
 	isSeen := map[[2]string]bool{}
 	for _, cluster := range list {
-		t, isKnown := currentTrust(set, cluster, now)
+		t, isKnown := currentTrust(st, cluster, now)
 		if key := [2]string{strings.Join(t.roots, ","), strings.Join(t.others, ",")}; isKnown && !isSeen[key] {
 			out, isSeen[key] = append(out, t), true
 		}
@@ -54,14 +54,14 @@ func distinctTrusts(set *state.Set, list []intent.Path, now time.Time) (out []tr
 }
 
 // compareRoots compares the cluster's roots with those of the clusters that it calls or is called by.
-func (e *examination) compareRoots(now time.Time, canRead func(intent.Path) bool) {
+func (e *checks) compareRoots(now time.Time, canRead func(intent.Path) bool) {
 	own, isKnown := trustOf(e.facts)
 	if !isKnown {
 		return
 	}
 	var different, unknown []intent.Path
 	for _, peer := range state.UniteClusters(slices.Concat(e.callers, e.callees)...) {
-		switch t, isKnown := currentTrust(e.set, peer, now); {
+		switch t, isKnown := currentTrust(e.state, peer, now); {
 		case peer == e.cluster:
 		case !isKnown:
 			unknown = append(unknown, peer)
@@ -78,7 +78,7 @@ func (e *examination) compareRoots(now time.Time, canRead func(intent.Path) bool
 	}
 }
 
-func (e *examination) addDifferentRoots(own trust, peers string) {
+func (e *checks) addDifferentRoots(own trust, peers string) {
 	e.add(response.LevelError, checkRootCA, e.cluster, "Give the cluster that differs a CA below the fleet's root in the Secret cacerts. Then restart its istiod and its pods.",
 		"The root CA here, with the fingerprint %.16s, is not that of %s, so calls between them fail with 503.", own.roots[0], peers)
 }

@@ -12,7 +12,7 @@ import (
 func describePods(w intent.Workload) string { return w.Selector + " in namespace " + w.Namespace }
 
 // checkWorkload checks the pods of a service or a client, and the Service of the former.
-func (e *examination) checkWorkload(w workload, plane intent.DataPlane) {
+func (e *checks) checkWorkload(w workload, plane intent.DataPlane) {
 	f := e.factsOf(w.Workload)
 	if f == nil {
 		return
@@ -34,7 +34,7 @@ func (e *examination) checkWorkload(w workload, plane intent.DataPlane) {
 }
 
 // checkProxies checks that the pods of a workload are in the mesh, and that its next pods will be.
-func (e *examination) checkProxies(w workload, pods []intent.PodFacts, plane intent.DataPlane) {
+func (e *checks) checkProxies(w workload, pods []intent.PodFacts, plane intent.DataPlane) {
 	namespaces := e.facts.Kubernetes.Namespaces
 	i := slices.IndexFunc(namespaces, func(n intent.NamespaceFacts) bool { return n.Name == w.Namespace })
 	if i < 0 {
@@ -67,7 +67,7 @@ func (e *examination) checkProxies(w workload, pods []intent.PodFacts, plane int
 	}
 }
 
-func (e *examination) injectionFix(namespace string) string {
+func (e *checks) injectionFix(namespace string) string {
 	label := "istio-injection=enabled"
 	if revision := e.istio().Revision; revision != "" {
 		label = "istio-injection- istio.io/rev=" + revision
@@ -76,7 +76,7 @@ func (e *examination) injectionFix(namespace string) string {
 }
 
 // checkAccounts compares the service accounts of the pods with that of the intents.
-func (e *examination) checkAccounts(w workload, pods []intent.PodFacts) {
+func (e *checks) checkAccounts(w workload, pods []intent.PodFacts) {
 	i := slices.IndexFunc(pods, func(p intent.PodFacts) bool { return p.ServiceAccount != w.account })
 	if w.account == "" || i < 0 {
 		return
@@ -89,8 +89,8 @@ func (e *examination) checkAccounts(w workload, pods []intent.PodFacts) {
 		"Pods with the label %s run as %s, and the intent says %s, so %s.", describePods(w.Workload), pods[i].ServiceAccount, w.account, effect)
 }
 
-// checkService compares a Kubernetes Service with its inbound.
-func (e *examination) checkService(w workload, s *intent.ServiceFacts) {
+// checkAgreement compares a Kubernetes Service with its service.
+func (e *checks) checkService(w workload, s *intent.ServiceFacts) {
 	name := w.Namespace + "/" + w.Service
 	const correctSelector = "Correct the Service's selector, or appLabel."
 	switch {
@@ -114,7 +114,7 @@ func (e *examination) checkService(w workload, s *intent.ServiceFacts) {
 	}
 }
 
-func (e *examination) checkPort(w workload, service string, want intent.ServicePort, got intent.PortFacts) {
+func (e *checks) checkPort(w workload, service string, want intent.ServicePort, got intent.PortFacts) {
 	const correctTarget = "Set targetPort to the same port in the Service and in the intent."
 	switch i := slices.IndexFunc(got.TargetPorts, func(port int) bool { return port != want.PodPort() }); {
 	case i < 0:

@@ -45,7 +45,7 @@ func (g *guess) add(app string, below intent.Path, spec intent.Spec, state *inte
 // guesses returns the intents that may generate a ServiceEntry and other objects of its namespace.
 func (c *Cluster) guesses(namespace string, entry *networking.ServiceEntry, known []*candidate) []guess {
 	if entry.Location == networking.ServiceEntry_MESH_EXTERNAL {
-		return []guess{guessOutbounds(entry)}
+		return []guess{guessExternalServices(entry)}
 	}
 	if len(entry.Endpoints) != 1 || len(entry.Addresses) != 1 {
 		return nil
@@ -62,17 +62,17 @@ func (c *Cluster) guesses(namespace string, entry *networking.ServiceEntry, know
 			continue
 		}
 		for key, value := range policy.Selector.MatchLabels {
-			out = append(out, guessInbound(service, key+"="+value, entry, address, known))
+			out = append(out, guessService(service, key+"="+value, entry, address, known))
 		}
 	}
 	return out
 }
 
-// guessInbound returns an inbound with the clients that AuthorizationPolicies for its pods admit.
-func guessInbound(service, label string, entry *networking.ServiceEntry, address netip.Addr, known []*candidate) guess {
+// guessService returns a service with the clients that AuthorizationPolicies for its pods admit.
+func guessService(service, label string, entry *networking.ServiceEntry, address netip.Addr, known []*candidate) guess {
 	g := guess{apps: map[string]bool{}}
-	inbound := intent.Path("/inbound-intents/" + service)
-	spec := &intent.InboundSpec{App: service, AppLabel: label, ServiceName: service, GlobalName: entry.Hosts[0]}
+	svc := intent.Path("/inbound-intents/" + service)
+	spec := &intent.ServiceSpec{App: service, AppLabel: label, ServiceName: service, GlobalName: entry.Hosts[0]}
 	for i, port := range entry.Ports {
 		if i == 0 {
 			spec.Port, spec.Protocol = int(port.Number), intent.Protocol(port.Protocol)
@@ -80,12 +80,12 @@ func guessInbound(service, label string, entry *networking.ServiceEntry, address
 			spec.Ports = append(spec.Ports, intent.ServicePort{Port: int(port.Number), Protocol: intent.Protocol(port.Protocol)})
 		}
 	}
-	g.add(service, inbound, spec, &intent.ObjectState{VirtualAddresses: &intent.VIP{V4: address, V6: pairedAddress(address)}})
+	g.add(service, svc, spec, &intent.ObjectState{VirtualAddresses: &intent.VIP{V4: address, V6: pairedAddress(address)}})
 	for _, k := range known {
 		policy, ok := k.spec.(*security.AuthorizationPolicy)
 		key, value, _ := strings.Cut(label, "=")
 		if ok && policy.Selector.GetMatchLabels()[key] == value && len(policy.Selector.MatchLabels) == 1 && len(policy.Rules) > 0 {
-			guessClient(&g, inbound, policy)
+			guessClient(&g, svc, policy)
 		}
 	}
 	return g
@@ -93,14 +93,14 @@ func guessInbound(service, label string, entry *networking.ServiceEntry, address
 
 // pairedAddress returns an IPv6 address for an IPv4 address. A service has one of each family.
 func pairedAddress(v4 netip.Addr) netip.Addr {
-	bytes := state.NewSet().Settings().VIPv6.Addr().As16()
+	bytes := state.New().Settings().VIPv6.Addr().As16()
 	low := v4.As4()
 	copy(bytes[12:], low[:])
 	return netip.AddrFrom16(bytes)
 }
 
 // guessClient adds the client that a policy admits, with an access point for each of its rules.
-func guessClient(g *guess, inbound intent.Path, policy *security.AuthorizationPolicy) {
+func guessClient(g *guess, service intent.Path, policy *security.AuthorizationPolicy) {
 	client := &intent.ClientSpec{Namespaces: []string{}, CIDRs: []string{}}
 	for _, from := range policy.Rules[0].From {
 		for _, principal := range from.Source.GetPrincipals() { // cluster.local/ns/NAMESPACE/sa/ACCOUNT
@@ -115,7 +115,7 @@ func guessClient(g *guess, inbound intent.Path, policy *security.AuthorizationPo
 		client.App, client.ServiceAccount = "clients", ""
 	}
 	client.AppLabel = "app=" + client.App
-	path := inbound + intent.Path("/clients/"+client.App)
+	path := service + intent.Path("/clients/"+client.App)
 	g.add(client.App, path, client, nil)
 	count := 0
 	for _, rule := range policy.Rules {
@@ -130,11 +130,11 @@ func guessClient(g *guess, inbound intent.Path, policy *security.AuthorizationPo
 	}
 }
 
-// guessOutbounds returns an outbound for each port of a service outside the mesh.
-func guessOutbounds(entry *networking.ServiceEntry) guess {
+// guessExternalServices returns an external service for each port of a service outside the mesh.
+func guessExternalServices(entry *networking.ServiceEntry) guess {
 	g := guess{apps: map[string]bool{}}
 	for _, port := range entry.Ports {
-		spec := &intent.OutboundSpec{
+		spec := &intent.ExternalServiceSpec{
 			App: "callers", ExternalServiceName: entry.Hosts[0], Port: int(port.Number), Protocol: intent.Protocol(port.Protocol),
 			Resolution: entry.Resolution.String(),
 		}

@@ -295,7 +295,7 @@ func (c *Cluster) Body(item Item) json.RawMessage {
 	body, err := json.Marshal(map[string]any{
 		"metadata": map[string]any{"name": item.Intent.Name()},
 		"spec": intent.IstioResourceSpec{
-			Clusters: intent.ClusterChoice{Clusters: []intent.ClusterRef{{ClusterProvider: c.Path.Segment(2), Cluster: c.Path.Name()}}},
+			Clusters: intent.ClusterSelector{Clusters: []intent.ClusterRef{{ClusterProvider: c.Path.Segment(2), Cluster: c.Path.Name()}}},
 			Resource: intent.KubernetesObject{
 				APIVersion: o.GetAPIVersion(), Kind: o.GetKind(), Spec: specOf(o),
 				Metadata: intent.KubernetesMetadata{Name: o.GetName(), Namespace: o.GetNamespace(), Labels: o.GetLabels(), Annotations: annotations},

@@ -72,7 +72,7 @@ func (i *Installer) apply(ctx context.Context, b *Bundle, dryRun bool) ([]Result
 		last.kinds[o.GroupVersionKind().GroupKind()] = true
 		last.namespaces[o.GetNamespace()] = true
 	}
-	surplus, err := a.listApplied(ctx) // first: beside an agent, the installer must not even report a hold
+	extraneous, err := a.listApplied(ctx) // first: beside an agent, the installer must not even report a hold
 	if err != nil {
 		return nil, err
 	}
@@ -90,19 +90,19 @@ func (i *Installer) apply(ctx context.Context, b *Bundle, dryRun bool) ([]Result
 		}
 	}
 	i.forgetObjects(b)
-	a.total = len(b.Objects) + len(surplus)
+	a.total = len(b.Objects) + len(extraneous)
 	defer func() { i.recordRepairs(a.results) }()
 	a.reportUnreadable()
 	if err := a.applyObjects(ctx); err != nil {
 		return nil, err
 	}
-	if err := a.deleteObjects(ctx, surplus); err != nil {
+	if err := a.deleteObjects(ctx, extraneous); err != nil {
 		return nil, err
 	}
 	if dryRun {
 		return a.results, nil
 	}
-	a.forgetKinds(surplus)
+	a.forgetKinds(extraneous)
 	return a.results, last.save(ctx, i.api)
 }
 
@@ -142,16 +142,16 @@ func (i *Installer) forgetObjects(b *Bundle) {
 }
 
 // listApplied lists the objects of earlier rounds, and returns those that the bundle lacks.
-func (a *application) listApplied(ctx context.Context) (surplus []*unstructured.Unstructured, err error) {
+func (a *application) listApplied(ctx context.Context) (extraneous []*unstructured.Unstructured, err error) {
 	a.listed, a.unreadable = map[objectKey]fingerprint{}, map[schema.GroupKind]error{}
 	versions, wanted := map[schema.GroupKind]string{}, map[objectKey]bool{}
 	for _, o := range a.bundle.Objects {
 		kind := o.GroupVersionKind()
 		versions[kind.GroupKind()], wanted[keyOf(o)] = kind.Version, true
 	}
-	var refusal error
+	var rejection error
 	visit := func(kind schema.GroupVersionKind, live metav1.Object) {
-		refusal = cmp.Or(refusal, a.checkAgent(live))
+		rejection = cmp.Or(rejection, a.checkAgent(live))
 		switch key := (objectKey{kind.GroupKind(), live.GetNamespace(), live.GetName()}); {
 		case wanted[key]:
 			a.listed[key] = fingerprintOf(live)
@@ -161,7 +161,7 @@ func (a *application) listApplied(ctx context.Context) (surplus []*unstructured.
 			o.SetUID(live.GetUID())
 			o.SetResourceVersion(live.GetResourceVersion())
 			o.SetLabels(live.GetLabels())
-			surplus = append(surplus, o)
+			extraneous = append(extraneous, o)
 		}
 	}
 	var listings []listing
@@ -170,8 +170,8 @@ func (a *application) listApplied(ctx context.Context) (surplus []*unstructured.
 		switch {
 		case isFatal(err):
 			return nil, err
-		case refusal != nil:
-			return nil, refusal
+		case rejection != nil:
+			return nil, rejection
 		case err != nil:
 			a.unreadable[kind] = err
 		default:
@@ -179,7 +179,7 @@ func (a *application) listApplied(ctx context.Context) (surplus []*unstructured.
 		}
 	}
 	a.listings = listings
-	return surplus, nil
+	return extraneous, nil
 }
 
 // reportUnreadable adds a result for each kind that the bundle lacks and of which objects may
@@ -368,11 +368,11 @@ func (a *application) applyObject(ctx context.Context, o, live *unstructured.Uns
 // replaceObject deletes an object that the installer has created, and creates it again. That
 // is for fields that can't change, such as the clusterIP of a Service. It does so only if the
 // API server would take the new object.
-func (a *application) replaceObject(ctx context.Context, o, live *unstructured.Unstructured, refusal error) (*unstructured.Unstructured, error) {
+func (a *application) replaceObject(ctx context.Context, o, live *unstructured.Unstructured, rejection error) (*unstructured.Unstructured, error) {
 	sample := o.DeepCopy()
 	sample.SetName(sampleName)
 	if _, _, err := a.api.apply(ctx, sample, applyOptions{dryRun: true}); err != nil {
-		return nil, refusal
+		return nil, rejection
 	}
 	if a.dryRun {
 		return nil, nil

@@ -11,7 +11,7 @@ import (
 )
 
 // deleteObjects deletes or releases objects, in the reverse order of a bundle.
-func (a *application) deleteObjects(ctx context.Context, surplus []*unstructured.Unstructured) error {
+func (a *application) deleteObjects(ctx context.Context, extraneous []*unstructured.Unstructured) error {
 	type place struct{ kind, namespace string }
 	incomplete := map[place]bool{}
 	for _, r := range a.results {
@@ -19,7 +19,7 @@ func (a *application) deleteObjects(ctx context.Context, surplus []*unstructured
 			incomplete[place{r.Kind, r.Namespace}] = true
 		}
 	}
-	for _, group := range slices.Backward(byOrder(surplus)) {
+	for _, group := range slices.Backward(byOrder(extraneous)) {
 		if a.Agent != nil && slices.ContainsFunc(group, isSecret) {
 			a.Agent.AwaitIstiods(ctx)
 		}
@@ -66,26 +66,26 @@ func (a *application) deleteObject(ctx context.Context, o *unstructured.Unstruct
 func (a *application) deleteOwn(ctx context.Context, o *unstructured.Unstructured) error {
 	const maxAttempts = 5
 	for attempt := 1; ; attempt++ {
-		refusal := a.api.Delete(ctx, o)
-		if !apierrors.IsConflict(refusal) || attempt == maxAttempts {
-			return refusal
+		rejection := a.api.Delete(ctx, o)
+		if !apierrors.IsConflict(rejection) || attempt == maxAttempts {
+			return rejection
 		}
 		live, err := a.api.get(ctx, o)
 		if live == nil || err != nil {
 			return err
 		}
 		if live.GetUID() != o.GetUID() || live.GetLabels()[partOfLabel] != o.GetLabels()[partOfLabel] {
-			return refusal
+			return rejection
 		}
 		o = live
 	}
 }
 
 // forgetKinds drops from the record the kinds that are neither in the bundle nor left over.
-func (a *application) forgetKinds(surplus []*unstructured.Unstructured) {
+func (a *application) forgetKinds(extraneous []*unstructured.Unstructured) {
 	remaining := slices.Clone(a.bundle.Objects)
 	for _, r := range a.results {
-		for _, o := range surplus {
+		for _, o := range extraneous {
 			if r.Effect == Failed && r.Kind == o.GetKind() && r.Namespace == o.GetNamespace() && r.Name == o.GetName() {
 				remaining = append(remaining, o)
 			}

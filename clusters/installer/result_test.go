@@ -30,7 +30,7 @@ func TestOneProjectDoesNotHideAnother(t *testing.T) {
 	}
 }
 
-// TestWebhookRefusesOneObject checks that the code of a webhook's refusal does not end the round for all objects.
+// TestWebhookRefusesOneObject checks that the code of a webhook's rejection does not end the round for all objects.
 func TestWebhookRefusesOneObject(t *testing.T) {
 	for message, want := range map[string]bool{`admission webhook "quota.example" denied the request: too many`: false, "the server is busy": true} {
 		if got := isFatal(new(APIServer).classify(t.Context(), apierrors.NewTooManyRequests(message, 0))); got != want {

@@ -39,7 +39,7 @@ func (i *istiod) compare(ctx context.Context, p *pages, snap *snapshot.Snapshot,
 		return err
 	}
 	interval := idleFactor * i.readTime
-	if len(i.surplus) == 0 { // most surplus objects go within seconds, without a new snapshot
+	if len(i.extraneous) == 0 { // most surplus objects go within seconds, without a new snapshot
 		interval = max(interval, c.ReadInterval)
 	}
 	if release == i.release && snap == i.snapshot && time.Since(i.readAt) < interval {
@@ -77,7 +77,7 @@ func (i *istiod) compare(ctx context.Context, p *pages, snap *snapshot.Snapshot,
 // whether istiod used any of those resources before.
 func (i *istiod) readObjects(ctx context.Context, p *pages, snap *snapshot.Snapshot) (hasNew bool, err error) {
 	found, unused, fields := map[*resource.Resource]bool{}, map[*resource.Resource]finding{}, map[*resource.Resource]string{}
-	surplus := map[response.ObjectRef]string{}
+	extraneous := map[response.ObjectRef]string{}
 	err = p.eachObject(ctx, func(o Object) {
 		group, _, _ := strings.Cut(o.APIVersion, "/")
 		t, ok := resource.TypeByGroupKind(group, o.Kind)
@@ -86,8 +86,8 @@ func (i *istiod) readObjects(ctx context.Context, p *pages, snap *snapshot.Snaps
 		}
 		sent := snap.XDSResources(t.ID).Get(o.Metadata.Namespace + "/" + o.Metadata.Name)
 		if sent == nil {
-			if reason := explainSurplus(snap, t, &o); reason != "" {
-				surplus[response.ObjectRef{Kind: t.Kind, Namespace: o.Metadata.Namespace, Name: o.Metadata.Name}] = reason
+			if reason := explainExtraneous(snap, t, &o); reason != "" {
+				extraneous[response.ObjectRef{Kind: t.Kind, Namespace: o.Metadata.Namespace, Name: o.Metadata.Name}] = reason
 			}
 			return
 		}
@@ -102,7 +102,7 @@ func (i *istiod) readObjects(ctx context.Context, p *pages, snap *snapshot.Snaps
 	if err != nil {
 		return false, err
 	}
-	i.fields, i.surplus = fields, surplus
+	i.fields, i.extraneous = fields, extraneous
 	var kinds map[string]bool
 	for _, t := range resource.XDSTypes {
 		for sent := range snap.XDSResources(t.ID).All() {

@@ -74,14 +74,14 @@ type istiod struct {
 	release string
 	proxies proxyCount
 
-	snapshot *snapshot.Snapshot // that its objects were compared with
-	readAt   time.Time
-	readTime time.Duration // that it took to list its objects
-	failure  error         // why its objects could not be read the last time, or nil
-	retryAt  time.Time     // when to try again
-	unused   map[*resource.Resource]finding
-	surplus  map[response.ObjectRef]string // why istiod has each
-	fields   map[*resource.Resource]string // the field that the release does not know, "" if it knows all
+	snapshot   *snapshot.Snapshot // that its objects were compared with
+	readAt     time.Time
+	readTime   time.Duration // that it took to list its objects
+	failure    error         // why its objects could not be read the last time, or nil
+	retryAt    time.Time     // when to try again
+	unused     map[*resource.Resource]finding
+	extraneous map[response.ObjectRef]string // why istiod has each
+	fields     map[*resource.Resource]string // the field that the release does not know, "" if it knows all
 }
 
 // finding says why an istiod does not use a resource as it was sent.
@@ -144,7 +144,7 @@ func (r *Reader) report(snap *snapshot.Snapshot, asked []*istiod, replicas map[s
 			Proxies: i.proxies.all, SyncedProxies: i.proxies.synced, Sidecars: i.proxies.sidecars, Ztunnels: i.proxies.ztunnels,
 		})
 	}
-	out.Surplus, out.SurplusResources = listSurplus(asked)
+	out.Surplus, out.SurplusResources = listExtraneous(asked)
 	types := slices.SortedFunc(slices.Values(resource.XDSTypes), func(a, b *resource.Type) int { return strings.Compare(a.Kind, b.Kind) })
 	var unused []*resource.Resource
 	for _, t := range types {

@@ -203,8 +203,8 @@ func TestReplicasOfOneRevision(t *testing.T) {
 	}
 }
 
-// TestSurplus gives one of two istiods objects that it was not sent.
-func TestSurplus(t *testing.T) {
+// TestExtraneous gives one of two istiods objects that it was not sent.
+func TestExtraneous(t *testing.T) {
 	snap := istiodtest.ReadSnapshot(t, "testdata/sent.yaml")
 	recorded := recordedPages(t, snap)
 	object := func(name, version, annotations string) string {

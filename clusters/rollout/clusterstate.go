@@ -35,13 +35,13 @@ func (c ClusterState) isAbsent(s *waves.Strategy) bool {
 
 // watch holds this leader's observations of an active rollout.
 type watch struct {
-	verified *state.Set                                  // at which its steps were safe
+	verified *state.State                                // at which its steps were safe
 	lasted   map[string]map[response.State]time.Duration // by cluster
 	grants   grantWatch
 	seenAt   time.Time
 	phase    waves.Phase
 
-	confirmedAt time.Time // since when the current step only waits for proxies
+	acknowledgedAt time.Time // since when the current step only waits for proxies
 
 	queriedAt time.Time
 	failingAt time.Time // since when only the metric is missing
@@ -76,13 +76,13 @@ func (w *watch) observe(phase waves.Phase, states map[string]response.RolloutClu
 func (w *watch) awaitProxies(p *waves.Progress, d Decision, now time.Time) Decision {
 	hasNextStep := p.Phase == waves.Progressing && p.Reached < len(p.Steps) || p.Phase == waves.RollingBack && p.Reached > 1
 	if d.Action == waves.Promote && hasNextStep && slices.ContainsFunc(p.Steps, func(s waves.Step) bool { return len(s.Required) > 0 }) {
-		if w.confirmedAt.IsZero() {
-			w.confirmedAt = now
+		if w.acknowledgedAt.IsZero() {
+			w.acknowledgedAt = now
 		}
-		if now.Sub(w.confirmedAt) < proxyDelay {
+		if now.Sub(w.acknowledgedAt) < proxyDelay {
 			return Decision{}
 		}
 	}
-	w.confirmedAt = time.Time{}
+	w.acknowledgedAt = time.Time{}
 	return d
 }

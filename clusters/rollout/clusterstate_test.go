@@ -19,7 +19,7 @@ import (
 func TestRolloutState(t *testing.T) {
 	const before, after = 1, 100 // revisions
 	cluster, known := fleettest.ClusterPath(0), intent.FailedObject{Kind: "Sidecar", Name: "old"}
-	snap := snapshot.New(snapshot.Config{}).Build(fleettest.Fleet(t, 2).Set(), cluster)
+	snap := snapshot.New(snapshot.Config{}).Build(fleettest.Fleet(t, 2).State(), cluster)
 	policy := slices.Collect(snap.Resources(resource.AuthorizationPolicy).All())[0]
 	fresh := intent.FailedObject{Kind: "AuthorizationPolicy", Namespace: "shop", Name: policy.Name, Message: "no"}
 	refusedBefore := response.TypeStatus{Wanted: "bad", Sent: &response.VersionAt{Version: "bad", Revision: before}, Rejected: &response.Rejection{Version: "bad"}}
@@ -67,10 +67,10 @@ func TestRolloutState(t *testing.T) {
 		strategy.Require = tc.require
 		rollout := start(t, store, strategy, split(t, "v1"))
 		report(tc.report, time.Minute)
-		got := delivery.RolloutState(store.Set(), specOf(store.Set(), rollout), cluster, delivery.RolloutEvidence{
+		got := delivery.RolloutState(store.State(), specOf(store.State(), rollout), cluster, delivery.RolloutEvidence{
 			XDSStatus: response.XDSStatus{Connectivity: response.Connected, ViaAgent: true, Types: []response.TypeStatus{{Wanted: "newer", Acknowledged: &response.VersionAt{Revision: after}}, refusedBefore}},
 			Attribution: delivery.Attribution{
-				Set: store.Set(), Rollout: store.Set().Get(rollout),
+				State: store.State(), Rollout: store.State().Get(rollout),
 				Snapshot: func() *snapshot.Snapshot { return snap },
 				Changed:  func() map[response.ObjectRef]bool { return nil },
 			},
@@ -86,12 +86,12 @@ func TestSilentClusters(t *testing.T) {
 	store := fleettest.Fleet(t, 2)
 	rollout := start(t, store, firstWave("c0"), split(t, "v1"))
 	stateOf := func(c response.Connectivity) response.State {
-		return delivery.RolloutState(store.Set(), specOf(store.Set(), rollout), fleettest.ClusterPath(0), delivery.RolloutEvidence{XDSStatus: response.XDSStatus{Connectivity: c}}).State
+		return delivery.RolloutState(store.State(), specOf(store.State(), rollout), fleettest.ClusterPath(0), delivery.RolloutEvidence{XDSStatus: response.XDSStatus{Connectivity: c}}).State
 	}
 	if got := stateOf(response.Disconnected); got != response.StateDisconnected {
 		t.Errorf("a cluster that has not reported since the start is %s", got)
 	}
-	if d := Decide(store.Set(), specOf(store.Set(), rollout), nil, fleettest.Epoch); d.Action != waves.Abort {
+	if d := Decide(store.State(), specOf(store.State(), rollout), nil, fleettest.Epoch); d.Action != waves.Abort {
 		t.Errorf("without its first wave: %v", d)
 	}
 	var w watch
@@ -100,10 +100,10 @@ func TestSilentClusters(t *testing.T) {
 		flapping := map[string]response.RolloutCluster{"edge/c0": {State: []response.State{response.StateDisconnected, response.StatePending}[i%2]}}
 		states = w.observe(waves.Progressing, flapping, fleettest.Epoch.Add(time.Duration(i)*time.Minute))
 	}
-	if d := Decide(store.Set(), specOf(store.Set(), rollout), states, fleettest.Epoch); d.Action != waves.Abort {
+	if d := Decide(store.State(), specOf(store.State(), rollout), states, fleettest.Epoch); d.Action != waves.Abort {
 		t.Errorf("after half an hour of flapping: %v", d)
 	}
-	if err := store.Run(control(store.Set(), rollout, waves.Abort)); err != nil || stateOf(response.NeverSeen) != response.StateInSync {
+	if err := store.Run(control(store.State(), rollout, waves.Abort)); err != nil || stateOf(response.NeverSeen) != response.StateInSync {
 		t.Errorf("the rollback waits for a cluster that never had the change: %v", err)
 	}
 }

@@ -26,7 +26,7 @@ import (
 
 // Store is the replicated store.
 type Store interface {
-	Set() *state.Set
+	State() *state.State
 	Since(intent.Revision) ([]state.Transaction, bool)
 	state.Updater
 }
@@ -63,7 +63,7 @@ func NewController(config Config) (*Controller, error) {
 	c := &Controller{config: config}
 	metrics := promauto.With(config.Registerer)
 	metrics.NewGaugeFunc(prometheus.GaugeOpts{Name: "meshwright_rollouts_active", Help: "Rollouts that have not ended."},
-		func() float64 { return float64(len(config.Store.Set().ActiveRollouts())) })
+		func() float64 { return float64(len(config.Store.State().ActiveRollouts())) })
 	c.failures = metrics.NewCounter(prometheus.CounterOpts{Name: "meshwright_rollout_failures_total", Help: "Rollouts that this node has aborted because they failed."})
 	var err error
 	c.prometheus, err = newPrometheus(config.PrometheusURL)
@@ -86,23 +86,23 @@ func (c *Controller) check(ctx context.Context) {
 	if !c.config.Delivery.Snapshots.IsReady() {
 		return
 	}
-	set, known := c.config.Store.Set(), c.watches
+	st, known := c.config.Store.State(), c.watches
 	c.watches = map[intent.Path]*watch{}
-	for _, o := range set.ActiveRollouts() {
+	for _, o := range st.ActiveRollouts() {
 		c.watches[o.Path] = cmp.Or(known[o.Path], &watch{})
 		if c.config.Delivery.Snapshots.Revision() < o.Revision() {
 			continue // the clusters would seem to be in sync
 		}
-		if d := c.decide(ctx, set, o, c.watches[o.Path]); d.Action != "" {
+		if d := c.decide(ctx, st, o, c.watches[o.Path]); d.Action != "" {
 			c.act(ctx, o, d)
 		}
 	}
 }
 
-func (c *Controller) decide(ctx context.Context, set *state.Set, o *intent.Object, w *watch) Decision {
+func (c *Controller) decide(ctx context.Context, st *state.State, o *intent.Object, w *watch) Decision {
 	r := o.Spec.(*intent.RolloutSpec)
 	if NeedsGrants(r, waves.Resume) {
-		if reason := w.grants.lostGrant(ctx, set, o); reason != "" {
+		if reason := w.grants.lostGrant(ctx, st, o); reason != "" {
 			return Decision{waves.Abort, reason}
 		}
 	}
@@ -110,25 +110,25 @@ func (c *Controller) decide(ctx context.Context, set *state.Set, o *intent.Objec
 		*w = watch{grants: w.grants}
 		return Decision{}
 	}
-	if r.Progress.Phase != waves.RollingBack && c.isAffected(w.verified, set, o) {
-		if err := Verify(ctx, set, o); err != nil {
+	if r.Progress.Phase != waves.RollingBack && c.isAffected(w.verified, st, o) {
+		if err := Verify(ctx, st, o); err != nil {
 			return Decision{waves.Abort, "a later write contradicts it: " + err.Error()}
 		}
 	}
-	w.verified = set
-	states := w.observe(r.Progress.Phase, c.config.Delivery.Rollout(ctx, set, o), time.Now())
-	d := Decide(set, r, states, time.Now())
+	w.verified = st
+	states := w.observe(r.Progress.Phase, c.config.Delivery.Rollout(ctx, st, o), time.Now())
+	d := Decide(st, r, states, time.Now())
 	if r.Progress.Phase == waves.Soaking && r.Strategy.Metric != nil && d.Action != waves.Abort {
 		return c.applyMetric(ctx, r, w, d)
 	}
 	return w.awaitProxies(&r.Progress, d, time.Now())
 }
 
-// isAffected reports whether the writes since an older Set may concern the intents of a rollout. For
+// isAffected reports whether the writes since an older State may concern the intents of a rollout. For
 // the writes of other tenants, its cost does not depend on the size of the rollout.
-func (c *Controller) isAffected(old, set *state.Set, o *intent.Object) bool {
+func (c *Controller) isAffected(old, st *state.State, o *intent.Object) bool {
 	r := o.Spec.(*intent.RolloutSpec)
-	if old == nil || old.Revision() == set.Revision() {
+	if old == nil || old.Revision() == st.Revision() {
 		return old == nil
 	}
 	if !reflect.DeepEqual(old.Get(o.Path).Spec.(*intent.RolloutSpec).Ops, r.Ops) {
@@ -138,12 +138,12 @@ func (c *Controller) isAffected(old, set *state.Set, o *intent.Object) bool {
 	if !isKnown {
 		return true
 	}
-	written, _ := affected.Units(old, set.WithRollout(o), affected.ChangesOf(transactions))
-	written = slices.DeleteFunc(written, func(p intent.Path) bool { return isOfOtherTenant(set, r.Projects, p) })
+	written, _ := affected.Units(old, st.WithRollout(o), affected.ChangesOf(transactions))
+	written = slices.DeleteFunc(written, func(p intent.Path) bool { return isOfOtherTenant(st, r.Projects, p) })
 	if len(written) == 0 {
 		return false
 	}
-	own := diff.OfRollout(set, o).Units()
+	own := diff.OfRollout(st, o).Units()
 	return slices.ContainsFunc(written, func(p intent.Path) bool { return hasPath(own, p) })
 }
 
@@ -172,17 +172,17 @@ func (c *Controller) applyMetric(ctx context.Context, r *intent.RolloutSpec, w *
 
 // act proposes a decision. If that fails, the next check decides again.
 func (c *Controller) act(ctx context.Context, o *intent.Object, d Decision) {
-	_, err := c.config.Store.Update(ctx, state.NormalPriority, func(set *state.Set) (*state.Outcome, error) {
-		if set.Get(o.Path) != o {
+	_, err := c.config.Store.Update(ctx, state.NormalPriority, func(st *state.State) (*state.Outcome, error) {
+		if st.Get(o.Path) != o {
 			return nil, errors.New("the rollout has changed since it was checked")
 		}
 		if NeedsGrants(o.Spec.(*intent.RolloutSpec), d.Action) { // they also depend on clusters
-			if reason := LostGrant(ctx, set, o); reason != "" {
+			if reason := LostGrant(ctx, st, o); reason != "" {
 				d = Decision{waves.Abort, reason}
 			}
 		}
 		control := &rules.RolloutControl{Rollout: o.Path, Action: d.Action, Reason: d.Reason}
-		decided, err := rules.Decide(set, rules.Command{Kind: rules.ControlRollout, At: time.Now().Truncate(time.Millisecond), By: Author, Control: control})
+		decided, err := rules.Decide(st, rules.Command{Kind: rules.ControlRollout, At: time.Now().Truncate(time.Millisecond), By: Author, Control: control})
 		if err != nil {
 			return nil, err
 		}

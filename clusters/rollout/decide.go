@@ -23,21 +23,21 @@ func wait(format string, args ...any) Decision { return Decision{Reason: fmt.Spr
 const maxRollbackWait = 30 * time.Second
 
 // Decide returns the next action of an active rollout, given the states of the clusters that have
-// got its change. It does not know the strategy's metric. It is pure, and needs the Set only for
+// got its change. It does not know the strategy's metric. It is pure, and needs the State only for
 // the labels of clusters.
-func Decide(set *state.Set, r *intent.RolloutSpec, states map[string]ClusterState, now time.Time) Decision {
+func Decide(st *state.State, r *intent.RolloutSpec, states map[string]ClusterState, now time.Time) Decision {
 	p := &r.Progress
 	switch p.Phase {
 	case waves.Paused:
 		return wait("it waits to be resumed or aborted")
 	case waves.RollingBack:
-		return decideRollback(set, r, states)
+		return decideRollback(st, r, states)
 	}
 	if reason := findFailure(r, states); reason != "" {
 		return Decision{waves.Abort, reason}
 	}
 	if p.Phase == waves.Progressing {
-		return decideStep(set, r, states)
+		return decideStep(st, r, states)
 	}
 	if end := p.Since.Add(waves.Duration(r.Strategy.Soak)); now.Before(end) {
 		return wait("wave %d soaks until %s", p.CurrentStep().Wave, end.Format(time.RFC3339))
@@ -47,8 +47,8 @@ func Decide(set *state.Set, r *intent.RolloutSpec, states map[string]ClusterStat
 
 // Explain returns the reason for which an active rollout waits or moves, given the states of its
 // clusters.
-func Explain(set *state.Set, r *intent.RolloutSpec, states map[string]response.RolloutCluster, now time.Time) string {
-	d := Decide(set, r, new(watch).observe(r.Progress.Phase, states, now), now)
+func Explain(st *state.State, r *intent.RolloutSpec, states map[string]response.RolloutCluster, now time.Time) string {
+	d := Decide(st, r, new(watch).observe(r.Progress.Phase, states, now), now)
 	if d.Action == waves.Promote && r.Progress.Phase == waves.Soaking && r.Strategy.Metric != nil {
 		return "it waits for a value of the metric"
 	}
@@ -74,42 +74,42 @@ func findFailure(r *intent.RolloutSpec, states map[string]ClusterState) string {
 }
 
 // decideStep decides whether enough clusters of the current step have confirmed the change.
-func decideStep(set *state.Set, r *intent.RolloutSpec, states map[string]ClusterState) Decision {
+func decideStep(st *state.State, r *intent.RolloutSpec, states map[string]ClusterState) Decision {
 	p, s, step := &r.Progress, &r.Strategy, r.Progress.CurrentStep()
 	if servers := unconfirmed(step.Required[waves.Progressing], states); len(servers) > 0 {
-		return wait("it waits for %s, which clients on other clusters need", listClusters(set, servers))
+		return wait("it waits for %s, which clients on other clusters need", listClusters(st, servers))
 	}
-	confirmed, confirmedInWave := 0, 0
+	acknowledged, acknowledgedInWave := 0, 0
 	for _, reached := range p.Steps[:p.Reached] {
 		n := len(slices.DeleteFunc(slices.Clone(reached.Clusters), func(name string) bool { return states[name].State != response.StateInSync }))
-		if confirmed += n; reached.Wave == step.Wave {
-			confirmedInWave += n
+		if acknowledged += n; reached.Wave == step.Wave {
+			acknowledgedInWave += n
 		}
 	}
 	// Until one cluster has confirmed it, nothing shows that the change works.
-	skipsAbsent := s.Absent.Policy == waves.Skip && confirmed > 0 || s.Absent.WaitFor > 0 && confirmedInWave >= s.Absent.WaitFor
+	skipsAbsent := s.Absent.Policy == waves.Skip && acknowledged > 0 || s.Absent.WaitFor > 0 && acknowledgedInWave >= s.Absent.WaitFor
 	missing := unconfirmed(step.Clusters, states)
 	awaited := slices.DeleteFunc(slices.Clone(missing), func(name string) bool {
 		return states[name].failure(s) != "" || skipsAbsent && states[name].isAbsent(s)
 	})
 	switch {
 	case len(awaited) > 0:
-		return wait("it waits for %s", listClusters(set, awaited))
-	case confirmed == 0 && len(missing) == 0:
+		return wait("it waits for %s", listClusters(st, awaited))
+	case acknowledged == 0 && len(missing) == 0:
 		return Decision{waves.Abort, "the clusters that should try the change were deleted or quarantined"}
-	case confirmed == 0:
+	case acknowledged == 0:
 		return Decision{waves.Abort, "no cluster has confirmed the change, and " + missing[0] + " " + states[missing[0]].failure(s)}
 	case len(missing) > 0:
-		return Decision{waves.Promote, fmt.Sprintf("wave %d goes on without %s", step.Wave, listClusters(set, missing))}
+		return Decision{waves.Promote, fmt.Sprintf("wave %d goes on without %s", step.Wave, listClusters(st, missing))}
 	}
-	return Decision{waves.Promote, listClusters(set, step.Clusters) + " confirmed the change"}
+	return Decision{waves.Promote, listClusters(st, step.Clusters) + " confirmed the change"}
 }
 
 // decideRollback decides whether the step before the current one can lose the change, too.
-func decideRollback(set *state.Set, r *intent.RolloutSpec, states map[string]ClusterState) Decision {
+func decideRollback(st *state.State, r *intent.RolloutSpec, states map[string]ClusterState) Decision {
 	step := r.Progress.CurrentStep()
 	if servers := unconfirmed(step.Required[waves.RollingBack], states); len(servers) > 0 {
-		return wait("it waits for %s to go back, which clients on other clusters need", listClusters(set, servers))
+		return wait("it waits for %s to go back, which clients on other clusters need", listClusters(st, servers))
 	}
 	missing := unconfirmed(step.Clusters, states)
 	awaited := slices.DeleteFunc(slices.Clone(missing), func(name string) bool {
@@ -117,11 +117,11 @@ func decideRollback(set *state.Set, r *intent.RolloutSpec, states map[string]Clu
 	})
 	switch {
 	case len(awaited) > 0:
-		return wait("it waits for %s to go back", listClusters(set, awaited))
+		return wait("it waits for %s to go back", listClusters(st, awaited))
 	case len(missing) > 0:
-		return Decision{waves.Promote, "the rollback goes on without " + listClusters(set, missing)}
+		return Decision{waves.Promote, "the rollback goes on without " + listClusters(st, missing)}
 	}
-	return Decision{waves.Promote, listClusters(set, step.Clusters) + " went back"}
+	return Decision{waves.Promote, listClusters(st, step.Clusters) + " went back"}
 }
 
 // unconfirmed returns those of some clusters that have not confirmed. Deleted and quarantined ones have no state.

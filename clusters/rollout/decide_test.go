@@ -12,28 +12,28 @@ import (
 )
 
 func TestDecide(t *testing.T) {
-	confirmed, refused := ClusterState{State: response.StateInSync}, ClusterState{State: response.StateRejected, Message: "no"}
+	acknowledged, refused := ClusterState{State: response.StateInSync}, ClusterState{State: response.StateRejected, Message: "no"}
 	reconnecting, absent, gone := ClusterState{State: response.StateDisconnected}, ClusterState{State: response.StateDisconnected, For: 3 * time.Minute}, ClusterState{State: response.StateDisconnected, For: time.Hour}
 	for _, tc := range []struct {
 		strategy string
 		a, b     ClusterState
 		want     string
 	}{
-		{`{}`, confirmed, confirmed, "{promote a, b confirmed the change}"},
-		{`{}`, confirmed, gone, "{ it waits for b}"},
-		{`{}`, confirmed, refused, "{abort b in wave 1 rejects the change: no}"},
-		{`{}`, confirmed, ClusterState{response.StatePending, "it is mute", time.Hour}, "{abort b in wave 1 has not confirmed the change within 10m: it is mute}"},
-		{`{}`, confirmed, ClusterState{response.StateUnverified, "no istiod", time.Minute}, "{ it waits for b}"},
-		{`{}`, confirmed, ClusterState{response.StateUnverified, "no istiod", time.Hour}, "{abort b in wave 1 has not confirmed the change within 10m: no istiod}"},
-		{`{"maxFailures":1}`, confirmed, refused, "{promote wave 1 goes on without b}"},
+		{`{}`, acknowledged, acknowledged, "{promote a, b confirmed the change}"},
+		{`{}`, acknowledged, gone, "{ it waits for b}"},
+		{`{}`, acknowledged, refused, "{abort b in wave 1 rejects the change: no}"},
+		{`{}`, acknowledged, ClusterState{response.StatePending, "it is mute", time.Hour}, "{abort b in wave 1 has not confirmed the change within 10m: it is mute}"},
+		{`{}`, acknowledged, ClusterState{response.StateUnverified, "no istiod", time.Minute}, "{ it waits for b}"},
+		{`{}`, acknowledged, ClusterState{response.StateUnverified, "no istiod", time.Hour}, "{abort b in wave 1 has not confirmed the change within 10m: no istiod}"},
+		{`{"maxFailures":1}`, acknowledged, refused, "{promote wave 1 goes on without b}"},
 		{`{"maxFailures":2}`, refused, refused, "{abort no cluster has confirmed the change, and a rejects the change: no}"},
-		{`{"absent":{"waitFor":1}}`, confirmed, absent, "{promote wave 1 goes on without b}"},
-		{`{"absent":{"waitFor":2}}`, confirmed, absent, "{ it waits for b}"},
-		{`{"absent":{"policy":"skip"}}`, confirmed, absent, "{promote wave 1 goes on without b}"},
-		{`{"absent":{"policy":"skip"}}`, confirmed, reconnecting, "{ it waits for b}"},
+		{`{"absent":{"waitFor":1}}`, acknowledged, absent, "{promote wave 1 goes on without b}"},
+		{`{"absent":{"waitFor":2}}`, acknowledged, absent, "{ it waits for b}"},
+		{`{"absent":{"policy":"skip"}}`, acknowledged, absent, "{promote wave 1 goes on without b}"},
+		{`{"absent":{"policy":"skip"}}`, acknowledged, reconnecting, "{ it waits for b}"},
 		{`{"absent":{"policy":"skip"}}`, gone, gone, "{ it waits for a, b}"},
-		{`{"absent":{"policy":"late"}}`, confirmed, absent, "{ it waits for b}"},
-		{`{"absent":{"policy":"late"}}`, confirmed, gone, "{abort b in wave 1 has been disconnected for 10m}"},
+		{`{"absent":{"policy":"late"}}`, acknowledged, absent, "{ it waits for b}"},
+		{`{"absent":{"policy":"late"}}`, acknowledged, gone, "{abort b in wave 1 has been disconnected for 10m}"},
 	} {
 		r := &intent.RolloutSpec{Progress: waves.Progress{Phase: waves.Progressing, Reached: 1, Steps: []waves.Step{{Wave: 1, Clusters: []string{"a", "b"}}}}}
 		if err := json.Unmarshal([]byte(tc.strategy), &r.Strategy); err != nil {

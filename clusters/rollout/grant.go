@@ -20,12 +20,12 @@ func NeedsGrants(r *intent.RolloutSpec, action waves.Action) bool {
 
 // LostGrant returns why a tenant could no longer make the change of an active rollout, or "".
 // The result is meaningless if ctx has ended.
-func LostGrant(ctx context.Context, set *state.Set, rollout *intent.Object) string {
-	staged := set.WithRollout(rollout)
-	ops := slices.DeleteFunc(slices.Clone(rollout.Spec.(*intent.RolloutSpec).Ops), func(op intent.Op) bool { return staged.Get(op.Path) == set.Get(op.Path) })
+func LostGrant(ctx context.Context, st *state.State, rollout *intent.Object) string {
+	staged := st.WithRollout(rollout)
+	ops := slices.DeleteFunc(slices.Clone(rollout.Spec.(*intent.RolloutSpec).Ops), func(op intent.Op) bool { return staged.Get(op.Path) == st.Get(op.Path) })
 	err := grant.CheckIntents(staged, ops)
 	if err == nil {
-		err = grant.CheckObjects(ctx, diff.OfRollout(set, rollout), ops)
+		err = grant.CheckObjects(ctx, diff.OfRollout(st, rollout), ops)
 	}
 	if err == nil {
 		return ""
@@ -37,20 +37,20 @@ func LostGrant(ctx context.Context, set *state.Set, rollout *intent.Object) stri
 type grantWatch map[intent.Path]*intent.Object
 
 // lostGrant is [LostGrant], if one of the projects has changed since the last call.
-func (g *grantWatch) lostGrant(ctx context.Context, set *state.Set, rollout *intent.Object) string {
+func (g *grantWatch) lostGrant(ctx context.Context, st *state.State, rollout *intent.Object) string {
 	isCurrent := *g != nil
 	for project, was := range *g {
-		isCurrent = isCurrent && set.Get(project) == was
+		isCurrent = isCurrent && st.Get(project) == was
 	}
 	if isCurrent {
 		return ""
 	}
-	if reason := LostGrant(ctx, set, rollout); reason != "" {
+	if reason := LostGrant(ctx, st, rollout); reason != "" {
 		return reason
 	}
 	*g = grantWatch{}
 	for _, project := range grant.GrantingProjects(rollout.Spec.(*intent.RolloutSpec).Ops) {
-		(*g)[project] = set.Get(project)
+		(*g)[project] = st.Get(project)
 	}
 	return ""
 }

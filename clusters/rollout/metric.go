@@ -43,8 +43,8 @@ func checkMetric(ctx context.Context, server promapi.API, r *intent.RolloutSpec)
 	defer cancel()
 	m := r.Strategy.Metric
 	result, _, err := server.Query(ctx, strings.ReplaceAll(m.Query, "$clusters", clustersPattern(&r.Progress)), time.Time{})
-	if refusal, ok := errors.AsType[*promapi.Error](err); ok && refusal.Type == promapi.ErrBadData {
-		return "Prometheus refuses the query: " + refusal.Msg, nil
+	if rejection, ok := errors.AsType[*promapi.Error](err); ok && rejection.Type == promapi.ErrBadData {
+		return "Prometheus refuses the query: " + rejection.Msg, nil
 	} else if err != nil {
 		return "", err
 	}

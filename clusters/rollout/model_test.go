@@ -19,7 +19,7 @@ const oldServer, newServer, modelClusters = 0, 3, 4
 
 // A world is one state of the model: the real store, and simulated edges.
 type world struct {
-	set     *state.Set
+	state   *state.State
 	edges   [modelClusters]edge
 	pending *rules.Command // that a leader has decided on, and that may be committed at any later time
 	path    string         // how the world came about
@@ -34,14 +34,14 @@ type explorer struct {
 	old     intent.Spec // of the group
 }
 
-func (m *explorer) progress(w world) *waves.Progress { return &specOf(w.set, m.rollout).Progress }
+func (m *explorer) progress(w world) *waves.Progress { return &specOf(w.state, m.rollout).Progress }
 
 func (m *explorer) isOffered(w world, i int) bool {
-	return w.set.ForCluster(fleettest.ClusterPath(i)).Get(fleettest.GroupPath(0)).Spec != m.old
+	return w.state.ForCluster(fleettest.ClusterPath(i)).Get(fleettest.GroupPath(0)).Spec != m.old
 }
 
 func (m *explorer) isStale(w world) bool {
-	return w.pending.Control.IfMatch[0] != w.set.Get(m.rollout).Metadata.ResourceVersion
+	return w.pending.Control.IfMatch[0] != w.state.Get(m.rollout).Metadata.ResourceVersion
 }
 
 // key is equal for worlds with the same future.
@@ -68,7 +68,7 @@ func (m *explorer) decide(w world, lasted time.Duration) waves.Action {
 		}
 		states[fleettest.ClusterPath(i).ClusterName()] = ClusterState{State: state, For: lasted}
 	}
-	return Decide(w.set, specOf(w.set, m.rollout), states, m.progress(w).Since.Add(lasted)).Action
+	return Decide(w.state, specOf(w.state, m.rollout), states, m.progress(w).Since.Add(lasted)).Action
 }
 
 // successors returns all that can happen next.
@@ -87,22 +87,22 @@ func (m *explorer) successors(w world) (out []world) {
 		}
 	}
 	for _, action := range []waves.Action{waves.Pause, waves.Resume, waves.Abort} {
-		add(string(action), func(w *world) { w.set, _, _ = rules.Apply(w.set, control(w.set, m.rollout, action)) })
+		add(string(action), func(w *world) { w.state, _, _ = rules.Apply(w.state, control(w.state, m.rollout, action)) })
 	}
 	if w.pending != nil {
-		next, _, err := rules.Apply(w.set, *w.pending)
+		next, _, err := rules.Apply(w.state, *w.pending)
 		if (err != nil) != m.isStale(w) {
 			m.Fatalf("a decision must count exactly if the rollout has not moved since, got %v after %s", err, w.path)
 		}
-		add("commit", func(w *world) { w.set, w.pending = next, nil })
+		add("commit", func(w *world) { w.state, w.pending = next, nil })
 		add("the leader dies", func(w *world) { w.pending = nil })
 	}
 	for _, lasted := range []time.Duration{0, time.Hour} {
 		if m.progress(w).Phase.IsFinal() || m.decide(w, lasted) == "" {
 			continue
 		}
-		c := control(w.set, m.rollout, m.decide(w, lasted))
-		c.Control.IfMatch = []string{w.set.Get(m.rollout).Metadata.ResourceVersion}
+		c := control(w.state, m.rollout, m.decide(w, lasted))
+		c.Control.IfMatch = []string{w.state.Get(m.rollout).Metadata.ResourceVersion}
 		add("the leader decides to "+string(c.Control.Action), func(w *world) { w.pending = &c })
 	}
 	return out
@@ -142,9 +142,9 @@ func TestModel(t *testing.T) {
 		store.MustApply(t, place(t, []int{oldServer}, []int{1, 2}))
 		strategy := firstWave("c1")
 		strategy.Soak, strategy.Absent.Policy = "1m", policy
-		m := &explorer{T: t, old: store.Set().Get(fleettest.GroupPath(0)).Spec}
+		m := &explorer{T: t, old: store.State().Get(fleettest.GroupPath(0)).Spec}
 		m.rollout = start(t, store, strategy, place(t, []int{newServer}, []int{1, 2}))
-		queue := slices.Repeat([]world{{set: store.Set(), path: string(policy)}}, modelClusters+1)
+		queue := slices.Repeat([]world{{state: store.State(), path: string(policy)}}, modelClusters+1)
 		for i := range modelClusters {
 			queue[i].edges[i].refuses = true
 		}

@@ -69,7 +69,7 @@ func inOrder[T any](d *traffic.Dependency, client, server T) (first, second T) {
 
 // newOrder orders clusters, which are in path order, as close to the chosen waves as it can. It
 // fails if clusters of different waves depend on each other in a circle.
-func newOrder(set *state.Set, clusters []intent.Path, chosen map[intent.Path]int, dependencies []traffic.Dependency) (*order, error) {
+func newOrder(st *state.State, clusters []intent.Path, chosen map[intent.Path]int, dependencies []traffic.Dependency) (*order, error) {
 	o := &order{}
 	o.findParts(clusters, chosen, dependencies)
 	o.findComponents()
@@ -78,7 +78,7 @@ func newOrder(set *state.Set, clusters []intent.Path, chosen map[intent.Path]int
 		a, b := first.component, second.component
 		if a == b && first.chosenWave != second.chosenWave {
 			return nil, intent.Errorf(intent.Invalid, "%s and %s are in different waves, and calls to %s would fail whichever gets the change first: "+
-				"roll out its additions and then its removals, or put %s into one wave", e.client.clusters[0], e.server.clusters[0], e.Host, listClusters(set, a.clusters))
+				"roll out its additions and then its removals, or put %s into one wave", e.client.clusters[0], e.server.clusters[0], e.Host, listClusters(st, a.clusters))
 		}
 		if _, isKnown := a.after[b]; a != b && !isKnown {
 			a.after[b] = e.IsAdded
@@ -203,7 +203,7 @@ func (o *order) steps() []waves.Step {
 }
 
 // warnings says which clusters are not in the wave that was chosen, and which have no safe order.
-func (o *order) warnings(set *state.Set) (out []string) {
+func (o *order) warnings(st *state.State) (out []string) {
 	moved := map[int][]string{} // by their new wave
 	var circles [][]string
 	for _, c := range o.components {
@@ -216,15 +216,15 @@ func (o *order) warnings(set *state.Set) (out []string) {
 	}
 	const risk = " and get the change together: calls between them may fail until all have it"
 	if len(circles) > response.MaxNamedClusters {
-		out = append(out, fmt.Sprintf("%s depend on each other in %d groups,%s", listClusters(set, slices.Concat(circles...)), len(circles), risk))
+		out = append(out, fmt.Sprintf("%s depend on each other in %d groups,%s", listClusters(st, slices.Concat(circles...)), len(circles), risk))
 	} else {
 		for _, names := range circles {
-			out = append(out, listClusters(set, names)+" depend on each other"+risk)
+			out = append(out, listClusters(st, names)+" depend on each other"+risk)
 		}
 	}
 	for wave, names := range moved {
 		slices.Sort(names)
-		out = append(out, fmt.Sprintf("wave %d also has %s, so that no client gets ahead of its server", wave, listClusters(set, names)))
+		out = append(out, fmt.Sprintf("wave %d also has %s, so that no client gets ahead of its server", wave, listClusters(st, names)))
 	}
 	slices.Sort(out)
 	return out

@@ -16,7 +16,7 @@ import (
 // TestOrderOfGroups checks that dependencies between groups give the same steps as those between all
 // pairs of their clusters, with work that follows the groups.
 func TestOrderOfGroups(t *testing.T) {
-	set := fleettest.NewMemoryStore().Set()
+	st := fleettest.NewMemoryStore().State()
 	rapid.Check(t, func(t *rapid.T) {
 		var clusters []intent.Path
 		var groups [][]intent.Path
@@ -42,13 +42,13 @@ func TestOrderOfGroups(t *testing.T) {
 			}
 		}
 		outcome := func(dependencies []traffic.Dependency) any {
-			o, err := newOrder(set, clusters, chosen, dependencies)
+			o, err := newOrder(st, clusters, chosen, dependencies)
 			if err != nil {
 				return "no safe order"
 			}
-			return []any{o.steps(), o.warnings(set)}
+			return []any{o.steps(), o.warnings(st)}
 		}
-		if o, err := newOrder(set, clusters, chosen, grouped); err == nil && len(o.links) > len(grouped)*3*3 {
+		if o, err := newOrder(st, clusters, chosen, grouped); err == nil && len(o.links) > len(grouped)*3*3 {
 			t.Fatalf("%d dependencies and 3 waves give %d links", len(grouped), len(o.links))
 		}
 		if diff := cmp.Diff(outcome(pairs), outcome(grouped)); diff != "" {

@@ -27,8 +27,8 @@ type impact struct {
 
 // isOfOtherTenant reports whether an intent is in a project that has tenants, and that is not among the
 // projects of a rollout. Whatever these tenants write must not block or end the rollout.
-func isOfOtherTenant(set *state.Set, projects []intent.Path, p intent.Path) bool {
-	return set.Project(p) != nil && !slices.Contains(projects, p.Project())
+func isOfOtherTenant(st *state.State, projects []intent.Path, p intent.Path) bool {
+	return st.Project(p) != nil && !slices.Contains(projects, p.Project())
 }
 
 // newImpact returns the impact of changes on some of the units that they affect.
@@ -64,9 +64,9 @@ func hasPath(sorted []intent.Path, p intent.Path) bool {
 	return found
 }
 
-// Plan returns the steps in which clusters get the changes between two Sets, and warnings about
+// Plan returns the steps in which clusters get the changes between two States, and warnings about
 // where they differ from the strategy, which must be valid. There are no steps if no cluster's
-// objects change. A refusal is an [intent.Error].
+// objects change. A rejection is an [intent.Error].
 func Plan(ctx context.Context, d *diff.Diff, s *waves.Strategy) (steps []waves.Step, warnings []string, err error) {
 	old := d.Old
 	change, err := newImpact(ctx, d, d.Units())
@@ -97,15 +97,15 @@ func withoutFailover(all []traffic.Dependency) []traffic.Dependency {
 
 // FindOverlapping returns those of some rollouts that affect one of the services among the units of a change
 // to some projects. The order of each rollout holds only without the other.
-func FindOverlapping(set *state.Set, units, projects []intent.Path, others []*intent.Object) (found []*intent.Object) {
+func FindOverlapping(st *state.State, units, projects []intent.Path, others []*intent.Object) (found []*intent.Object) {
 	for _, o := range others {
 		services := slices.DeleteFunc(slices.Clone(units), func(p intent.Path) bool {
-			return p.Kind() != intent.KindInbound || isOfOtherTenant(set, projects, p) || isOfOtherTenant(set, o.Spec.(*intent.RolloutSpec).Projects, p)
+			return p.Kind() != intent.KindService || isOfOtherTenant(st, projects, p) || isOfOtherTenant(st, o.Spec.(*intent.RolloutSpec).Projects, p)
 		})
 		if len(services) == 0 {
 			continue
 		}
-		if slices.ContainsFunc(diff.OfRollout(set, o).Units(), func(p intent.Path) bool { return hasPath(services, p) }) {
+		if slices.ContainsFunc(diff.OfRollout(st, o).Units(), func(p intent.Path) bool { return hasPath(services, p) }) {
 			found = append(found, o)
 		}
 	}
@@ -113,10 +113,10 @@ func FindOverlapping(set *state.Set, units, projects []intent.Path, others []*in
 }
 
 // chooseWaves returns the wave that the user asks for, for each cluster that changes.
-func (i *impact) chooseWaves(set *state.Set, all []waves.Wave) (map[intent.Path]int, error) {
+func (i *impact) chooseWaves(st *state.State, all []waves.Wave) (map[intent.Path]int, error) {
 	chosen, candidates := map[intent.Path]int{}, i.candidates()
 	for n, w := range all {
-		named, err := namedClusters(set, w)
+		named, err := namedClusters(st, w)
 		if err != nil {
 			return nil, intent.Errorf(intent.Invalid, "wave %d %s", n+1, err)
 		}
@@ -168,14 +168,14 @@ func (i *impact) candidates() []intent.Path {
 
 // namedClusters returns the clusters that a wave lists or selects, in path order. A misspelled
 // name is an error: it would make a later wave larger.
-func namedClusters(set *state.Set, w waves.Wave) ([]intent.Path, error) {
-	out := slices.Clone(set.SelectClusters(intent.ClusterChoice{Selector: &intent.Selector{MatchLabels: w.MatchLabels}}))
+func namedClusters(st *state.State, w waves.Wave) ([]intent.Path, error) {
+	out := slices.Clone(st.SelectClusters(intent.ClusterSelector{Selector: &intent.Selector{MatchLabels: w.MatchLabels}}))
 	if len(w.MatchLabels) > 0 && len(out) == 0 {
 		return nil, errors.New("selects labels that no cluster has")
 	}
 	for _, name := range w.Clusters {
 		cluster := intent.ParseClusterName(name)
-		if set.Get(cluster) == nil {
+		if st.Get(cluster) == nil {
 			return nil, fmt.Errorf("names the cluster %s, which does not exist", name)
 		}
 		out = append(out, cluster)
@@ -186,20 +186,20 @@ func namedClusters(set *state.Set, w waves.Wave) ([]intent.Path, error) {
 
 // Verify returns why the steps of an active rollout are no longer safe after later writes, or nil.
 // Clusters that are in no step get the change at the end.
-func Verify(ctx context.Context, set *state.Set, rollout *intent.Object) error {
-	staged := diff.OfRollout(set, rollout)
+func Verify(ctx context.Context, st *state.State, rollout *intent.Object) error {
+	staged := diff.OfRollout(st, rollout)
 	projects := rollout.Spec.(*intent.RolloutSpec).Projects
-	isIgnored := func(p intent.Path) bool { return isOfOtherTenant(set, projects, p) }
+	isIgnored := func(p intent.Path) bool { return isOfOtherTenant(st, projects, p) }
 	err := admission.Validate(ctx, staged, nil)
-	if refusal, ok := errors.AsType[*intent.Error](err); err != nil && (!ok || !isIgnored(refusal.Path)) {
+	if rejection, ok := errors.AsType[*intent.Error](err); err != nil && (!ok || !isIgnored(rejection.Path)) {
 		return err
 	}
 	change, err := newImpact(ctx, staged, slices.DeleteFunc(staged.Units(), isIgnored))
 	if err != nil {
 		return err
 	}
-	active := set.ActiveRollouts()
-	if found := FindOverlapping(set, change.units, projects, active[:slices.Index(active, rollout)]); len(found) > 0 {
+	active := st.ActiveRollouts()
+	if found := FindOverlapping(st, change.units, projects, active[:slices.Index(active, rollout)]); len(found) > 0 {
 		return fmt.Errorf("rollout %s affects the same services", found[0].Path.Name())
 	}
 	steps := rollout.Spec.(*intent.RolloutSpec).Progress.Steps
@@ -227,11 +227,11 @@ func Verify(ctx context.Context, set *state.Set, rollout *intent.Object) error {
 }
 
 // listClusters names a few clusters, and describes more by their labels.
-func listClusters(set *state.Set, names []string) string {
+func listClusters(st *state.State, names []string) string {
 	if len(names) <= response.MaxNamedClusters {
 		return strings.Join(names, ", ")
 	}
-	return set.DescribeClusters(ClusterPaths(names))
+	return st.DescribeClusters(ClusterPaths(names))
 }
 
 // ClusterPaths returns the paths of clusters that steps name, in path order.

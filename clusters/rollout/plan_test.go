@@ -19,7 +19,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/diff"
 )
 
-var rulePath = fleettest.InboundPath(0, 0) + "/routing-rules/split"
+var rulePath = fleettest.ServicePath(0, 0) + "/routing-rules/split"
 
 // place returns the group with its servers and clients on some clusters.
 func place(t *testing.T, servers, clients []int) intent.Op {
@@ -47,40 +47,40 @@ func firstWave(cluster string) waves.Strategy {
 }
 
 // startCommand plans a rollout.
-func startCommand(set *state.Set, s waves.Strategy, ops ...intent.Op) (c rules.Command, warnings []string, err error) {
+func startCommand(st *state.State, s waves.Strategy, ops ...intent.Op) (c rules.Command, warnings []string, err error) {
 	s.Normalize()
 	c = rules.Command{Kind: rules.Transact, At: fleettest.Epoch, Ops: ops}
-	next, result, err := rules.Apply(set, c)
+	next, result, err := rules.Apply(st, c)
 	if err != nil {
 		return c, nil, err
 	}
 	c.Rollout = &rules.RolloutPlan{Strategy: s}
-	c.Rollout.Steps, warnings, err = Plan(context.Background(), diff.New(set, next, result.Changes), &s)
+	c.Rollout.Steps, warnings, err = Plan(context.Background(), diff.New(st, next, result.Changes), &s)
 	return c, warnings, err
 }
 
 func start(t *testing.T, store *fleettest.MemoryStore, s waves.Strategy, ops ...intent.Op) intent.Path {
 	t.Helper()
-	c, _, err := startCommand(store.Set(), s, ops...)
+	c, _, err := startCommand(store.State(), s, ops...)
 	if err := errors.Join(err, store.Run(c)); err != nil {
 		t.Fatal(err)
 	}
-	return intent.RolloutPath(store.Set().Revision())
+	return intent.RolloutPath(store.State().Revision())
 }
 
-func specOf(set *state.Set, rollout intent.Path) *intent.RolloutSpec {
-	return set.Get(rollout).Spec.(*intent.RolloutSpec)
+func specOf(st *state.State, rollout intent.Path) *intent.RolloutSpec {
+	return st.Get(rollout).Spec.(*intent.RolloutSpec)
 }
 
 // control returns an action that comes a second after the last one.
-func control(set *state.Set, rollout intent.Path, action waves.Action) rules.Command {
-	return rules.Command{Kind: rules.ControlRollout, At: specOf(set, rollout).Progress.Since.Add(time.Second), Control: &rules.RolloutControl{Rollout: rollout, Action: action}}
+func control(st *state.State, rollout intent.Path, action waves.Action) rules.Command {
+	return rules.Command{Kind: rules.ControlRollout, At: specOf(st, rollout).Progress.Since.Add(time.Second), Control: &rules.RolloutControl{Rollout: rollout, Action: action}}
 }
 
 func TestPlan(t *testing.T) {
 	center, shops := []int{0}, []int{1, 2, 3}
 	star, half := place(t, center, shops), waves.Strategy{Waves: []waves.Wave{{Percent: 25}, {Percent: 50}}}
-	fleetWide := fleettest.InboundSpec(1)
+	fleetWide := fleettest.ServiceSpec(1)
 	fleetWide.Scope = intent.ScopeFleet
 	const moved = ", so that no client gets ahead of its server"
 	type ops = []intent.Op
@@ -95,7 +95,7 @@ func TestPlan(t *testing.T) {
 		{"shares take clients first", ops{star, split(t, "v1", "v2")}, ops{split(t, "v2")}, half, []string{"1: c1", "2: c3", "3: c2", "3: c0"}},
 		{"a service moves", ops{star}, ops{place(t, []int{4}, shops)}, firstWave("c1"), []string{"1: c4", "1: c1", "2: c2 c3", "2: c0", "wave 1 also has c4" + moved}},
 		{"one client of many servers waits for them", ops{place(t, shops, center)}, ops{split(t, "v1")}, waves.Strategy{Waves: []waves.Wave{{Clusters: []string{"edge/c0"}, MatchLabels: map[string]string{"index": "1"}}}}, []string{"1: c1", "2: c2 c3", "2: c0", "wave 2 also has c0" + moved}},
-		{"clusters fail over to each other", ops{place(t, shops, shops)}, append(ops{fleettest.PutOp(t, fleettest.InboundPath(0, 1), fleetWide)}, fleettest.ServiceOps(t, 0, 1)[1:]...), firstWave("c1"), []string{"1: c1", "2: c2 c3", "clusters of different waves fail over to each other: until all have the change, a call that fails over may be refused"}},
+		{"clusters fail over to each other", ops{place(t, shops, shops)}, append(ops{fleettest.PutOp(t, fleettest.ServicePath(0, 1), fleetWide)}, fleettest.ServiceOps(t, 0, 1)[1:]...), firstWave("c1"), []string{"1: c1", "2: c2 c3", "clusters of different waves fail over to each other: until all have the change, a call that fails over may be refused"}},
 		{"clusters that keep to themselves need no order", ops{place(t, shops, shops)}, fleettest.ServiceOps(t, 0, 1), firstWave("c1"), []string{"1: c1", "2: c2 c3"}},
 		{"no order is safe", ops{star, split(t, "v1")}, ops{split(t, "v2")}, firstWave("c1"), []string{"c1 and c0 are in different waves, and calls to svc0.shop.mesh.internal would fail whichever gets the change first: roll out its additions and then its removals, or put 4 clusters (c0 and others) into one wave"}},
 		{"the first wave is not affected", ops{star}, ops{split(t, "v1")}, firstWave("c4"), []string{"the first wave has no cluster that can start with the change: choose among c0"}},
@@ -104,7 +104,7 @@ func TestPlan(t *testing.T) {
 		t.Run(tc.name, func(t *testing.T) {
 			store := fleettest.Fleet(t, 5)
 			store.MustApply(t, tc.before...)
-			c, warnings, err := startCommand(store.Set(), tc.strategy, tc.change...)
+			c, warnings, err := startCommand(store.State(), tc.strategy, tc.change...)
 			var got []string
 			for _, step := range c.Rollout.Steps {
 				got = append(got, fmt.Sprintf("%d: %s", step.Wave, strings.Join(step.Clusters, " ")))
@@ -132,7 +132,7 @@ func TestVerify(t *testing.T) {
 		{place(t, []int{0, 3}, []int{1, 2}), "edge/c3 now has to get the change before edge/c1, because of calls to svc0.shop.mesh.internal"},
 	} {
 		store.MustApply(t, tc.write)
-		if got := fmt.Sprint(Verify(t.Context(), store.Set(), store.Set().Get(rollout))); got != tc.want {
+		if got := fmt.Sprint(Verify(t.Context(), store.State(), store.State().Get(rollout))); got != tc.want {
 			t.Errorf("got %s, want %s", got, tc.want)
 		}
 	}
@@ -143,7 +143,7 @@ func TestVerify(t *testing.T) {
 func TestPlanOfChain(t *testing.T) {
 	const small, large, maxPerShop = 20, 100, 300
 	rule := func(app string) intent.Op {
-		return fleettest.PutOp(t, fleettest.ChainInbound(app)+"/routing-rules/split", split(t, "v1", "v2").Object.Spec)
+		return fleettest.PutOp(t, fleettest.ChainService(app)+"/routing-rules/split", split(t, "v1", "v2").Object.Spec)
 	}
 	for name, tc := range map[string]struct {
 		change  intent.Op
@@ -155,9 +155,9 @@ func TestPlanOfChain(t *testing.T) {
 	} {
 		var got string
 		allocations := func(shops int) float64 {
-			set := fleettest.Shops(t, fleettest.Chain{Shops: shops, HasGateways: true}).Set()
+			st := fleettest.Shops(t, fleettest.Chain{Shops: shops, HasGateways: true}).State()
 			return testing.AllocsPerRun(1, func() {
-				c, warnings, err := startCommand(set, waves.Strategy{Waves: []waves.Wave{{Percent: tc.percent}}}, tc.change)
+				c, warnings, err := startCommand(st, waves.Strategy{Waves: []waves.Wave{{Percent: tc.percent}}}, tc.change)
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -179,7 +179,7 @@ func TestPlanOfChain(t *testing.T) {
 // its rollouts count only while admins alone can make them.
 func TestOtherTenantsHaveNoSay(t *testing.T) {
 	const group = "/v2/projects/games/composite-apps/ca/v1/deployment-intent-groups/g"
-	const inbound = group + "/traffic-group-intents/tg/inbound-intents/in"
+	const service = group + "/traffic-group-intents/tg/inbound-intents/in"
 	client := fleettest.ClientSpec()
 	client.Group = &intent.GroupRef{Project: "p", CompositeApp: "ca", Version: "v1", Group: "g0"}
 	for hasTenants, want := range map[bool]string{
@@ -192,9 +192,9 @@ func TestOtherTenantsHaveNoSay(t *testing.T) {
 			store.MustApply(t, fleettest.PutOp(t, intent.ProjectPath("games"), &intent.ProjectSpec{}))
 		}
 		store.MustApply(t, fleettest.PutOp(t, group, fleettest.GroupSpec("games", 1, 1)), fleettest.PutOp(t, group+"/traffic-group-intents/tg", &intent.TrafficGroupSpec{}),
-			fleettest.PutOp(t, inbound, fleettest.InboundSpec(0)), fleettest.PutOp(t, inbound+"/clients/c", client))
-		overlapping := FindOverlapping(store.Set(), []intent.Path{inbound}, []intent.Path{intent.ProjectPath("games")}, store.Set().ActiveRollouts())
-		if got := fmt.Sprint(Verify(t.Context(), store.Set(), store.Set().Get(rollout)), ", ", len(overlapping), " overlapping"); got != want {
+			fleettest.PutOp(t, service, fleettest.ServiceSpec(0)), fleettest.PutOp(t, service+"/clients/c", client))
+		overlapping := FindOverlapping(store.State(), []intent.Path{service}, []intent.Path{intent.ProjectPath("games")}, store.State().ActiveRollouts())
+		if got := fmt.Sprint(Verify(t.Context(), store.State(), store.State().Get(rollout)), ", ", len(overlapping), " overlapping"); got != want {
 			t.Errorf("with tenants %v: got %s, want %s", hasTenants, got, want)
 		}
 	}

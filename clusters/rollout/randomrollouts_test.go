@@ -20,9 +20,9 @@ import (
 )
 
 // hashes returns the version of everything that each cluster gets.
-func hashes(set *state.Set, summaryOf func(intent.Path) *snapshot.Summary) map[intent.Path]string {
+func hashes(st *state.State, summaryOf func(intent.Path) *snapshot.Summary) map[intent.Path]string {
 	out := map[intent.Path]string{}
-	for o := range set.List(intent.KindCluster, "") {
+	for o := range st.List(intent.KindCluster, "") {
 		out[o.Path] = summaryOf(o.Path).Version(func(*resource.Type) bool { return true })
 	}
 	return out
@@ -36,10 +36,10 @@ func runCache(t *testing.T, store *fleettest.MemoryStore) *snapshot.Cache {
 	return cache
 }
 
-// reloaded returns the Set as a node has it after a restart.
-func reloaded(t *testing.T, set *state.Set) *state.Set {
+// reloaded returns the State as a node has it after a restart.
+func reloaded(t *testing.T, st *state.State) *state.State {
 	var file bytes.Buffer
-	if _, err := archive.WriteSet(t.Context(), &file, set); err != nil {
+	if _, err := archive.WriteState(t.Context(), &file, st); err != nil {
 		t.Fatal(err)
 	}
 	out, err := archive.ReadSet(&file, state.NewestFormat)
@@ -53,7 +53,7 @@ func reloaded(t *testing.T, set *state.Set) *state.Set {
 // time. At each revision the cache, a restarted node and the history must agree on each cluster's objects,
 // and a step must change nothing for other clusters.
 func TestRandomRollouts(t *testing.T) {
-	// With this seed, the trust domain changes for a client of one of two inbounds with the same pods.
+	// With this seed, the trust domain changes for a client of one of two services with the same pods.
 	const sharedPods = 4841344075372052056
 	for _, seed := range append(fleettest.FleetSeeds(), sharedPods) {
 		t.Run(fmt.Sprint("fleet-seed=", seed), func(t *testing.T) {
@@ -63,58 +63,58 @@ func TestRandomRollouts(t *testing.T) {
 			writes := fleettest.RandomFleet(t, roll, size, fleettest.NewTally()).Writes
 			cache := runCache(t, store)
 			defer cache.Watch(fleettest.ClusterPath(0)).Stop()
-			built := func(set *state.Set) map[intent.Path]string {
-				return hashes(set, func(c intent.Path) *snapshot.Summary { return cache.Build(set, c).Summary() })
+			built := func(st *state.State) map[intent.Path]string {
+				return hashes(st, func(c intent.Path) *snapshot.Summary { return cache.Build(st, c).Summary() })
 			}
-			past := map[intent.Revision]map[intent.Path]string{store.Set().Revision(): built(store.Set())}
+			past := map[intent.Revision]map[intent.Path]string{store.State().Revision(): built(store.State())}
 			for range 80 {
-				old := store.Set()
+				old := store.State()
 				c := randomCommand(old, roll, writes)
-				if store.Run(c) != nil || store.Set() == old {
+				if store.Run(c) != nil || store.State() == old {
 					continue
 				}
-				set := store.Set()
-				for advanced := cache.Advanced(); cache.Revision() < set.Revision() || !cache.IsComplete(); advanced = cache.Advanced() {
+				st := store.State()
+				for advanced := cache.Advanced(); cache.Revision() < st.Revision() || !cache.IsComplete(); advanced = cache.Advanced() {
 					<-advanced
 				}
-				past[set.Revision()] = built(reloaded(t, set))
-				if diff := cmp.Diff(past[set.Revision()], hashes(set, cache.Summary)); diff != "" {
-					t.Fatalf("revision %d (-restarted +cache):\n%s", set.Revision(), diff)
+				past[st.Revision()] = built(reloaded(t, st))
+				if diff := cmp.Diff(past[st.Revision()], hashes(st, cache.Summary)); diff != "" {
+					t.Fatalf("revision %d (-restarted +cache):\n%s", st.Revision(), diff)
 				}
-				for cluster, hash := range past[set.Revision()] {
-					if c.Control != nil && hash != past[old.Revision()][cluster] && gets(old, c.Control.Rollout, cluster) == gets(set, c.Control.Rollout, cluster) {
+				for cluster, hash := range past[st.Revision()] {
+					if c.Control != nil && hash != past[old.Revision()][cluster] && gets(old, c.Control.Rollout, cluster) == gets(st, c.Control.Rollout, cluster) {
 						t.Fatalf("%s of %s has changed %s", c.Control.Action, c.Control.Rollout, cluster)
 					}
 				}
 			}
 			for revision, want := range past {
-				earlier, _ := store.Set().AsOf(revision)
+				earlier, _ := store.State().AsOf(revision)
 				if diff := cmp.Diff(want, built(earlier)); diff != "" {
 					t.Fatalf("revision %d (-then +history):\n%s", revision, diff)
 				}
 			}
-			if len(store.Set().Rollouts()) == 0 {
+			if len(store.State().Rollouts()) == 0 {
 				t.Error("no rollout has started")
 			}
 		})
 	}
 }
 
-func gets(set *state.Set, rollout, cluster intent.Path) bool {
-	p := specOf(set, rollout).Progress
+func gets(st *state.State, rollout, cluster intent.Path) bool {
+	p := specOf(st, rollout).Progress
 	return p.Phase == waves.Succeeded || p.HasReached(cluster.ClusterName())
 }
 
 // randomCommand returns a write, the start of a rollout or an action. It may be illegal.
-func randomCommand(set *state.Set, roll fleettest.Dice, writes []intent.Op) rules.Command {
-	if active := set.ActiveRollouts(); len(active) > 0 && roll("act", 5) < 2 {
-		return control(set, active[roll("on", len(active))].Path, []waves.Action{waves.Abort, waves.Promote}[min(1, roll("action", 6))])
+func randomCommand(st *state.State, roll fleettest.Dice, writes []intent.Op) rules.Command {
+	if active := st.ActiveRollouts(); len(active) > 0 && roll("act", 5) < 2 {
+		return control(st, active[roll("on", len(active))].Path, []waves.Action{waves.Abort, waves.Promote}[min(1, roll("action", 6))])
 	}
 	op := writes[roll("write", len(writes))]
-	if op.Path.Inbound() != "" && roll("delete", 5) == 0 {
+	if op.Path.Service() != "" && roll("delete", 5) == 0 {
 		op = fleettest.RemoveOp(op.Path)
 	}
-	c, _, err := startCommand(set, waves.Strategy{Waves: []waves.Wave{{Percent: 40}}}, op)
+	c, _, err := startCommand(st, waves.Strategy{Waves: []waves.Wave{{Percent: 40}}}, op)
 	if err != nil || roll("plain", 3) == 0 {
 		c.Rollout = nil
 	}

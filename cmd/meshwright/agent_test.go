@@ -19,12 +19,12 @@ type testHub struct {
 	node      *node.Node
 	dataDir   string
 	addr      string // for agents
-	authority *accesstest.Authority
+	authority *accesstest.CA
 }
 
 func startHub(t *testing.T) *testHub {
 	t.Helper()
-	h := &testHub{t: t, dataDir: t.TempDir(), addr: process.FreeAddr(t), authority: accesstest.NewAuthority(t)}
+	h := &testHub{t: t, dataDir: t.TempDir(), addr: process.FreeAddr(t), authority: accesstest.NewCA(t)}
 	h.start()
 	t.Cleanup(h.stop)
 	h.mustRun("", "apply", "-f", "../../deploy/example/fleet.yaml")

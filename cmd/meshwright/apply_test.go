@@ -17,8 +17,8 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
-// TestRefusalsNameLines checks that violations name the lines of the user's file.
-func TestRefusalsNameLines(t *testing.T) {
+// TestRejectionsNameLines checks that violations name the lines of the user's file.
+func TestRejectionsNameLines(t *testing.T) {
 	url := startServer(t, 422, "application/problem+json", `{"title":"Unprocessable Entity","status":422,"detail":"the transaction holds objects that are not legal",
 		"errors":[{"field":"/operations/0/body/spec/network","message":"is no label value"},{"field":"/operations/1/path","message":"is in the way"},{"field":"/else","message":"is odd"}],"requestId":"r1"}`)
 	dir := t.TempDir()

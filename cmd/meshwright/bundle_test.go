@@ -72,11 +72,11 @@ func TestVerifyBundle(t *testing.T) {
 				t.Errorf("%+v", got)
 			}
 			got = meshwright("", nil, "install", "edge/a", "--once", "--server", server, "--verify-key", key, "--kubeconfig", kubeconfig)
-			refusal := test.err + test.installErr
-			if refusal == "" && got.Code != cli.ExitUnreachable { // it goes on to the API server, which there is not
+			rejection := test.err + test.installErr
+			if rejection == "" && got.Code != cli.ExitUnreachable { // it goes on to the API server, which there is not
 				t.Errorf("install: %+v", got)
 			}
-			if refusal != "" && (got.Code != cli.ExitRefused || !strings.Contains(got.Stderr, refusal)) {
+			if rejection != "" && (got.Code != cli.ExitRefused || !strings.Contains(got.Stderr, rejection)) {
 				t.Errorf("install: %+v", got)
 			}
 		})

@@ -185,8 +185,8 @@ func TestAgentChartWithoutSecrets(t *testing.T) {
 	}
 }
 
-// TestChartRefusals checks that the chart refuses values with which no server would start.
-func TestChartRefusals(t *testing.T) {
+// TestChartRejections checks that the chart refuses values with which no server would start.
+func TestChartRejections(t *testing.T) {
 	for values, want := range map[string]string{
 		"replicas: 2":                                        "replicas",
 		"settings: { log-levl: debug }":                      "log-levl",

@@ -38,7 +38,7 @@ func TestTLS(t *testing.T) {
 	srv.TLS = &tls.Config{ClientAuth: tls.RequireAnyClientCert}
 	srv.StartTLS()
 	t.Cleanup(srv.Close)
-	certFile, keyFile := accesstest.NewAuthority(t).WriteFiles(srv.TLS.Certificates[0])
+	certFile, keyFile := accesstest.NewCA(t).WriteFiles(srv.TLS.Certificates[0])
 	all := []string{"status", "--server", srv.URL, "--ca-file", certFile, "--cert-file", certFile, "--key-file", keyFile}
 	for name, c := range map[string]struct {
 		args []string

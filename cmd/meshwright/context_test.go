@@ -96,7 +96,7 @@ contexts:
   old: {server: %[1]q, session: {idToken: of-old, expiresAt: "2001-01-01T00:00:00Z"}}
 `, a, b, testfile.Write(t, filepath.Join(dir, "token"), "of-b")))
 	damaged := testfile.Write(t, filepath.Join(dir, "damaged.yaml"), "contexts: secret")
-	refusal := func(variable string) string {
+	rejection := func(variable string) string {
 		return "meshwright: " + variable + " is used only with the server in MESHWRIGHT_SERVER, but a context or --server selects another server: " +
 			"unset " + variable + ", or set MESHWRIGHT_SERVER to the server that the credential belongs to\n"
 	}
@@ -120,14 +120,14 @@ contexts:
 		{"--context b", pipeline, "b:mine"},
 		{"--server " + b + "/", pipeline, "b:mine"},
 		{"--server " + a + " --token mine", pipeline, "a:mine"},
-		{"--server " + a, pipeline, refusal("MESHWRIGHT_TOKEN")},
-		{"", token, refusal("MESHWRIGHT_TOKEN")},
-		{"--context b", token, refusal("MESHWRIGHT_TOKEN")},
-		{"--server " + b, token, refusal("MESHWRIGHT_TOKEN")},
-		{"", cli.Environment{"MESHWRIGHT_CONTEXT": "b", "MESHWRIGHT_TOKEN": "mine"}, refusal("MESHWRIGHT_TOKEN")},
-		{"", cli.Environment{"MESHWRIGHT_TOKEN_FILE": "token"}, refusal("MESHWRIGHT_TOKEN_FILE")},
-		{"", cli.Environment{"MESHWRIGHT_CERT_FILE": "cert", "MESHWRIGHT_KEY_FILE": "key"}, refusal("MESHWRIGHT_CERT_FILE")},
-		{"--cert-file cert", cli.Environment{"MESHWRIGHT_KEY_FILE": "key"}, refusal("MESHWRIGHT_KEY_FILE")},
+		{"--server " + a, pipeline, rejection("MESHWRIGHT_TOKEN")},
+		{"", token, rejection("MESHWRIGHT_TOKEN")},
+		{"--context b", token, rejection("MESHWRIGHT_TOKEN")},
+		{"--server " + b, token, rejection("MESHWRIGHT_TOKEN")},
+		{"", cli.Environment{"MESHWRIGHT_CONTEXT": "b", "MESHWRIGHT_TOKEN": "mine"}, rejection("MESHWRIGHT_TOKEN")},
+		{"", cli.Environment{"MESHWRIGHT_TOKEN_FILE": "token"}, rejection("MESHWRIGHT_TOKEN_FILE")},
+		{"", cli.Environment{"MESHWRIGHT_CERT_FILE": "cert", "MESHWRIGHT_KEY_FILE": "key"}, rejection("MESHWRIGHT_CERT_FILE")},
+		{"--cert-file cert", cli.Environment{"MESHWRIGHT_KEY_FILE": "key"}, rejection("MESHWRIGHT_KEY_FILE")},
 		{"", cli.Environment{"MESHWRIGHT_TOKEN": ""}, "a:of-a"},
 		{"--context a", cli.Environment{"MESHWRIGHT_SERVER": b}, "meshwright: the context a is for " + a + ", but MESHWRIGHT_SERVER is " + b + ": unset the variable\n"},
 		{"--context old", nil, "meshwright: your sign-in to " + a + " has expired (the provider has given no refresh token): run `meshwright login --context old`\n"},

@@ -28,8 +28,8 @@ import (
 var emcoFiles = []string{"projects.yaml", "clusters.yaml", "logicalclouds.yaml", "apps.yaml", "intents.yaml"}
 
 // postLikeEMCO sends the documents of a file one by one, with the bodies that EMCO's emcoctl
-// makes of them. It goes on after a refusal, as emcoctl does, and returns all refusals.
-func postLikeEMCO(t *testing.T, server, file string, values any) (refusals []string) {
+// makes of them. It goes on after a rejection, as emcoctl does, and returns all rejections.
+func postLikeEMCO(t *testing.T, server, file string, values any) (rejections []string) {
 	t.Helper()
 	parsed, err := template.ParseFiles(file)
 	if err != nil {
@@ -48,7 +48,7 @@ func postLikeEMCO(t *testing.T, server, file string, values any) (refusals []str
 			Label           string `yaml:"clusterLabel"`
 		}
 		if err := documents.Decode(&d); errors.Is(err, io.EOF) {
-			return refusals
+			return rejections
 		} else if err != nil {
 			t.Fatalf("%s: %v", file, err)
 		}
@@ -70,7 +70,7 @@ func postLikeEMCO(t *testing.T, server, file string, values any) (refusals []str
 		if r := process.MustSend(t, http.DefaultClient, http.MethodPost, server+"/v2/"+d.ResourceContext.Anchor, string(body), "Content-Type: "+contentType); r.Status >= 300 {
 			var p struct{ Detail string }
 			_ = json.Unmarshal([]byte(r.Body), &p)
-			refusals = append(refusals, d.ResourceContext.Anchor[strings.LastIndexByte(d.ResourceContext.Anchor, '/')+1:]+": "+p.Detail)
+			rejections = append(rejections, d.ResourceContext.Anchor[strings.LastIndexByte(d.ResourceContext.Anchor, '/')+1:]+": "+p.Detail)
 		}
 	}
 }
@@ -132,9 +132,9 @@ func TestEMCOFolders(t *testing.T) {
 				if _, err := os.Stat(file); err != nil {
 					continue
 				}
-				for _, refusal := range postLikeEMCO(t, posted.URL(), file, values) {
-					if !strings.Contains(refusal, "Meshwright does not") {
-						t.Errorf("%s: %s", name, refusal)
+				for _, rejection := range postLikeEMCO(t, posted.URL(), file, values) {
+					if !strings.Contains(rejection, "Meshwright does not") {
+						t.Errorf("%s: %s", name, rejection)
 					}
 				}
 			}

@@ -47,7 +47,7 @@ func startRestrictedAPIServer(t *testing.T) string {
 // installer that can't reach its server with them.
 func TestInstallerCredentialsAreReadAgain(t *testing.T) {
 	t.Parallel()
-	old, current, issuer := accesstest.NewAuthority(t), accesstest.NewAuthority(t), accesstest.NewIssuer(t)
+	old, current, issuer := accesstest.NewCA(t), accesstest.NewCA(t), accesstest.NewIssuer(t)
 	cert, key := current.ServerFiles()
 	s := startReadyServer(t, "--rest-cert", cert, "--rest-key", key, "--oidc-issuer", issuer.URL, "--oidc-audience", accesstest.Audience, "--admin", issuer.URL+"#root")
 	env := cli.Environment{"MESHWRIGHT_SERVER": strings.Replace(s.url, "http:", "https:", 1)}
@@ -67,16 +67,16 @@ func TestInstallerCredentialsAreReadAgain(t *testing.T) {
 func TestDeletedClusterStaysDeleted(t *testing.T) {
 	t.Parallel()
 	s := startReadyServer(t)
-	const cluster, refusal = "/v2/cluster-providers/edge/clusters/a", "cluster edge/a was deleted, and may not register itself again"
+	const cluster, rejection = "/v2/cluster-providers/edge/clusters/a", "cluster edge/a was deleted, and may not register itself again"
 	install := []string{"install", "edge/a", "--kubeconfig", startRestrictedAPIServer(t), "--cluster-configuration", testfile.Temp(t, "spec: {region: eu}")}
 	p := startProcess(t, t.TempDir(), cli.Environment{"MESHWRIGHT_SERVER": s.url}, install...)
 	p.waitForLog("bundle applied")
 	if got := s.run("", "delete", cluster); got.Code != 0 {
 		t.Fatalf("delete the cluster: %+v", got)
 	}
-	p.waitForLog(refusal)
+	p.waitForLog(rejection)
 	p.stop()
-	checkFailure(t, s.run("", append(install, "--once")...), cli.ExitRefused, "409 Conflict", refusal)
+	checkFailure(t, s.run("", append(install, "--once")...), cli.ExitRefused, "409 Conflict", rejection)
 	checkFailure(t, s.run("", "get", cluster), cli.ExitRefused, "404 Not Found")
 
 	s.apply("anchor: " + cluster + "\nspec: {}\n")
@@ -88,7 +88,7 @@ func TestDeletedClusterStaysDeleted(t *testing.T) {
 // TestInstallerSendsItsRecord lets an installer send one allowed field, and one that an admin must set.
 func TestInstallerSendsItsRecord(t *testing.T) {
 	t.Parallel()
-	authority, issuer := accesstest.NewAuthority(t), accesstest.NewIssuer(t)
+	authority, issuer := accesstest.NewCA(t), accesstest.NewIssuer(t)
 	cert, key := authority.ServerFiles()
 	s := startReadyServer(t, "--rest-cert", cert, "--rest-key", key, "--oidc-issuer", issuer.URL, "--oidc-audience", accesstest.Audience, "--admin", issuer.URL+"#root")
 	envOf := func(user string) cli.Environment {

@@ -189,7 +189,7 @@ func TestRotation(t *testing.T) {
 	h := startHub(t)
 	early, late := h.joinAgent(), h.joinAgent()
 	h.stop()
-	h.authority = accesstest.NewAuthority(t)
+	h.authority = accesstest.NewCA(t)
 	h.start()
 	blocks := doctest.Blocks(t, "docs/reference/security.md")
 	shell := doctest.NewSession(t, doctest.Config{Env: []string{"MESHWRIGHT_SERVER=" + h.url(), "PATH=" + os.Getenv("PATH")}})

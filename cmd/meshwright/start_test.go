@@ -20,7 +20,7 @@ import (
 // newStartDirectory returns a directory with the files that the command lines of these tests name.
 func newStartDirectory(t *testing.T) string {
 	t.Helper()
-	dir, authority := t.TempDir(), accesstest.NewAuthority(t)
+	dir, authority := t.TempDir(), accesstest.NewCA(t)
 	cert, key := authority.ServerFiles()
 	_, otherKey := authority.ServerFiles()
 	for name, text := range map[string]string{

@@ -43,7 +43,7 @@ func TestSystemdUnitResistsStranger(t *testing.T) {
 
 // startDeployed starts a node with the settings of a deployment, but alone, on loopback, and with
 // the files of an authority in the place of those that the settings name.
-func startDeployed(t *testing.T, c node.Config, authority *accesstest.Authority) *node.Node {
+func startDeployed(t *testing.T, c node.Config, authority *accesstest.CA) *node.Node {
 	t.Helper()
 	cert, key := authority.ServerFiles("shop-1.edge.example")
 	for file, settings := range map[string][]*string{
@@ -72,7 +72,7 @@ func startDeployed(t *testing.T, c node.Config, authority *accesstest.Authority)
 // attackXDS opens as many streams as a cluster may have, without a credential, while a rollout waits for that cluster.
 func attackXDS(t *testing.T, config node.Config) {
 	t.Helper()
-	authority := accesstest.NewAuthority(t)
+	authority := accesstest.NewCA(t)
 	n := startDeployed(t, config, authority)
 	admin := authority.ClientCertificate(&x509.Certificate{Subject: pkix.Name{CommonName: config.Admin}})
 	cert, key := authority.WriteFiles(admin)

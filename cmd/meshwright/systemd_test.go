@@ -72,7 +72,7 @@ func followProcess(t *testing.T, socket notifySocket, p *program) {
 
 // TestNotifySystemd checks the notifications of a server whose callers need certificates.
 func TestNotifySystemd(t *testing.T) {
-	socket, authority := listenForNotifications(t), accesstest.NewAuthority(t)
+	socket, authority := listenForNotifications(t), accesstest.NewCA(t)
 	cert, key := authority.ServerFiles("hub-1.example")
 	followProcess(t, socket, startUnderSystemd(t, socket, "node started", serverArgs("--rest-cert", cert, "--rest-key", key, "--rest-client-ca", authority.CAFile)...))
 }

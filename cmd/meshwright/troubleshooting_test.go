@@ -441,7 +441,7 @@ func provokeFailingBackup(t *testing.T) {
 
 // provokeCertificateRenewal replaces the certificate of each listener, and then its key.
 func provokeCertificateRenewal(t *testing.T) {
-	authority := accesstest.NewAuthority(t)
+	authority := accesstest.NewCA(t)
 	cert, key := authority.ServerFiles()
 	s := startReadyServer(t, "--rest-cert", cert, "--rest-key", key, "--xds-cert", cert, "--xds-key", key, "--raft-cert", cert, "--raft-key", key, "--raft-ca", authority.CAFile)
 	scraper := &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: authority.Pool}, DisableKeepAlives: true}}

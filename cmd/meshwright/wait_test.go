@@ -140,7 +140,7 @@ func TestWaitForService(t *testing.T) {
 			t.Errorf("after %s, %s is not pending:\n%s", step.line, step.last, status)
 		}
 		if step.line == "delete client frontend" {
-			break // the next report would end a retention, which changes the bundle of shop-2 at a time of its own
+			break // the next report would end a draining route, which changes the bundle of shop-2 at a time of its own
 		}
 		reportBundle(t, c, step.last, true)
 		checkLine(t, env, "wait service catalog", cli.ExitOK, "in-sync   service shop/prod/catalog\n")

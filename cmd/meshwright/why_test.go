@@ -107,7 +107,7 @@ func (s *whySession) get(path string) http.Header {
 	return resp.Header
 }
 
-// why runs the command. The node ends retentions at any time, so the clusters that were up to date confirm that first.
+// why runs the command. The node ends draining routes at any time, so the clusters that were up to date confirm that first.
 func (s *whySession) why(arguments string) result {
 	s.t.Helper()
 	for {
@@ -404,7 +404,7 @@ func TestWhyOutdatedClusters(t *testing.T) {
 	s.ask(write, "unknown Outdated")
 	s.confirm()
 
-	// A retention keeps the service on the cluster that it has left.
+	// A draining route keeps the service on the cluster that it has left.
 	s.write("Group prod: {placements: [{apps: [catalog], clusters: [shop-1]}, {apps: [frontend], clusters: [shop-1]}, {apps: [stock], clusters: [shop-2]}]}")
 	s.confirm("center", "shop-1")
 	s.ask("stock catalog", "allowed Client")

@@ -77,7 +77,7 @@ func TestPack(t *testing.T) {
 	}
 }
 
-func TestPackRefusals(t *testing.T) {
+func TestPackRejections(t *testing.T) {
 	program := buildProgram(t, "1")
 	for name, want := range map[string]string{
 		"meshwright:1":                  "must be REGISTRY/REPOSITORY:TAG",

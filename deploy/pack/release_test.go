@@ -187,7 +187,7 @@ func readPlatforms(t *testing.T, archive string) (platforms []string) {
 	return platforms
 }
 
-func TestReleaseRefusals(t *testing.T) {
+func TestReleaseRejections(t *testing.T) {
 	programs := buildSample(t, "windows/amd64")
 	version := enterRepository(t)
 	for tag, want := range map[string]string{

@@ -10,7 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/problem"
 )
 
-// Problem is a server's refusal, in the form of RFC 9457.
+// Problem is a server's rejection, in the form of RFC 9457.
 type Problem struct {
 	problem.Problem
 
@@ -24,7 +24,7 @@ type Locator func(field string) (place, name string)
 // locateNowhere is the [Locator] of a request that was made from no file.
 func locateNowhere(field string) (place, name string) { return "", field }
 
-// withPlaces makes a refusal name places in the user's files. Other errors are
+// withPlaces makes a rejection name places in the user's files. Other errors are
 // returned as they are.
 func withPlaces(err error, locate Locator) error {
 	if p, ok := errors.AsType[*Problem](err); ok && locate != nil {
@@ -42,7 +42,7 @@ func HasStatus(err error, status int) bool {
 // IsNotFound reports whether an error is the server's 404.
 func IsNotFound(err error) bool { return HasStatus(err, http.StatusNotFound) }
 
-// parseProblem reads a refusal. An answer that is no problem document, such as a
+// parseProblem reads a rejection. An answer that is no problem document, such as a
 // proxy's, becomes the detail.
 func parseProblem(status int, body []byte) *Problem {
 	p := &Problem{}
@@ -66,7 +66,7 @@ func (p *Problem) IsTemporary() bool {
 	return false
 }
 
-// Error has a line for the refusal, one for each violation that does not
+// Error has a line for the rejection, one for each violation that does not
 // repeat it, and one with advice when the outcome is unknown.
 func (p *Problem) Error() string {
 	var b strings.Builder

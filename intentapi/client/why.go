@@ -11,7 +11,7 @@ import (
 // Question describes a call. Only Client and Service are required.
 type Question struct {
 	Client       string // an app, perhaps after its group and a slash
-	Service      string // the path of an inbound or outbound intent, or a host name
+	Service      string // the path of a service or outbound intent, or a host name
 	Cluster      string // of the client, as provider/cluster
 	Port         int
 	Method, Path string

@@ -12,12 +12,12 @@ import (
 // fieldAliases maps the spellings that EMCO's clients use for fields of a spec to
 // ours.
 var fieldAliases = map[intent.Kind]map[string]string{
-	intent.KindInbound: {
+	intent.KindService: {
 		"application": "app", "appName": "app", "servicename": "serviceName",
 		"externalname": "externalName", "external-support": "externalSupport",
 	},
-	intent.KindClient:   {"application": "app", "appName": "app", "servicename": "serviceName"},
-	intent.KindOutbound: {"application": "app", "appName": "app"},
+	intent.KindClient:          {"application": "app", "appName": "app", "servicename": "serviceName"},
+	intent.KindExternalService: {"application": "app", "appName": "app"},
 }
 
 // dropEMCOFields removes the fields of EMCO's groups and logical clouds that mean nothing
@@ -70,12 +70,12 @@ func replaceAliases(k intent.Kind, body any) (aliasNames, []field.Violation) {
 			}
 		}
 	}
-	if k == intent.KindInbound {
+	if k == intent.KindService {
 		replaceBoolean(spec["management"], "sidecarProxy", "yes", "no")
 		replaceBoolean(spec["istio"], "sidecar-proxy", "yes", "no")
 		replaceBoolean(spec["istio"], "mutualTLS", intent.TLSMutual, intent.TLSNone)
 	}
-	if k == intent.KindInbound || k == intent.KindOutbound {
+	if k == intent.KindService || k == intent.KindExternalService {
 		convertPort(spec)
 		if ports, ok := spec["ports"].([]any); ok {
 			for _, p := range ports {

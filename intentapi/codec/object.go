@@ -64,8 +64,8 @@ func (d Decoder) DecodeObject(k intent.Kind, path intent.Path, isCollection bool
 	if invalidName != "" {
 		err = addViolation(err, o, field.Violation{Field: "/metadata/name", Message: invalidName})
 	}
-	if refusal, ok := errors.AsType[*intent.Error](err); ok {
-		names.restoreIn(refusal.Violations)
+	if rejection, ok := errors.AsType[*intent.Error](err); ok {
+		names.restoreIn(rejection.Violations)
 	}
 	return o, err
 }
@@ -97,13 +97,13 @@ func convertObject(path intent.Path, members map[string]any) (*intent.Object, er
 	return o, err
 }
 
-// addViolation adds a violation at the front of a refusal, which it makes if there
+// addViolation adds a violation at the front of a rejection, which it makes if there
 // is none yet.
 func addViolation(err error, o *intent.Object, v field.Violation) error {
-	refusal, ok := err.(*intent.Error)
+	rejection, ok := err.(*intent.Error)
 	if !ok {
-		refusal = &intent.Error{Kind: intent.Invalid, Detail: "the " + o.Kind().Noun() + " is invalid"}
+		rejection = &intent.Error{Kind: intent.Invalid, Detail: "the " + o.Kind().Noun() + " is invalid"}
 	}
-	refusal.Violations = append([]field.Violation{v}, refusal.Violations...)
-	return refusal
+	rejection.Violations = append([]field.Violation{v}, rejection.Violations...)
+	return rejection
 }

@@ -43,9 +43,9 @@ func SealKeys(o *intent.Object, seal func(key string) (string, error)) (*intent.
 // withKey returns an object with another text in the place of its private key.
 func withKey(o *intent.Object, text string) *intent.Object {
 	switch spec := o.Spec.(type) {
-	case *intent.AgentAuthoritySpec:
-		return withSpec(o, &intent.AgentAuthoritySpec{Certificate: spec.Certificate, PrivateKey: text})
-	case *intent.InboundSpec:
+	case *intent.AgentCASpec:
+		return withSpec(o, &intent.AgentCASpec{Certificate: spec.Certificate, PrivateKey: text})
+	case *intent.ServiceSpec:
 		certs := *spec.External.ExternalCerts
 		certs.ServicePrivateKey = text
 		external := *spec.External
@@ -53,7 +53,7 @@ func withKey(o *intent.Object, text string) *intent.Object {
 		open := *spec
 		open.External = &external
 		return withSpec(o, &open)
-	case *intent.OutboundSpec:
+	case *intent.ExternalServiceSpec:
 		tls := *spec.TLS
 		tls.ClientPrivateKey = text
 		open := *spec
@@ -77,11 +77,11 @@ func withSpec(o *intent.Object, spec intent.Spec) *intent.Object {
 
 // keyFields is the path of the private key in the body of an object.
 var keyFields = map[intent.Kind][]string{
-	intent.KindInbound:  {"spec", "external", "externalCerts", "servicePrivateKey"},
-	intent.KindOutbound: {"spec", "tls", "clientPrivateKey"},
+	intent.KindService:         {"spec", "external", "externalCerts", "servicePrivateKey"},
+	intent.KindExternalService: {"spec", "tls", "clientPrivateKey"},
 
-	intent.KindGenerator:      {"spec", "tls", "clientPrivateKey"},
-	intent.KindAgentAuthority: {"spec", "privateKey"},
+	intent.KindGenerator: {"spec", "tls", "clientPrivateKey"},
+	intent.KindAgentCA:   {"spec", "privateKey"},
 }
 
 // KeyField returns the names that lead to the private key in the body of a kind, or nil. Callers must not change them.
@@ -90,7 +90,7 @@ func KeyField(kind intent.Kind) []string { return keyFields[kind] }
 // RestoreKey replaces the fingerprint in a body with the private key that the object
 // has: a client can edit an object as it read it, without having the key. Any other
 // fingerprint stays, and is refused because it is not a key.
-func RestoreKey(set *state.Set, p intent.Path, body any) {
+func RestoreKey(st *state.State, p intent.Path, body any) {
 	place := keyFields[p.Kind()]
 	if place == nil {
 		return
@@ -99,22 +99,22 @@ func RestoreKey(set *state.Set, p intent.Path, body any) {
 	for _, name := range place[:len(place)-1] {
 		members, _ = members[name].(map[string]any)
 	}
-	name, key := place[len(place)-1], privateKey(set.Get(p))
+	name, key := place[len(place)-1], privateKey(st.Get(p))
 	if key != "" && members[name] == intent.KeyFingerprint(key) {
 		members[name] = key
 	}
 }
 
 // RestoreKeys calls RestoreKey for each operation of a transaction whose object the caller can read. For any
-// other object, the refusal would tell whether a fingerprint is that of its key.
-func RestoreKeys(set *state.Set, body any, canRead func(intent.Path) bool) {
+// other object, the rejection would tell whether a fingerprint is that of its key.
+func RestoreKeys(st *state.State, body any, canRead func(intent.Path) bool) {
 	members, _ := body.(map[string]any)
 	list, _ := members["operations"].([]any)
 	for _, item := range list {
 		op, _ := item.(map[string]any)
 		text, _ := op["path"].(string)
 		if p, _, err := intent.ParsePath(text); err == nil && keyFields[p.Kind()] != nil && canRead(p) {
-			RestoreKey(set, p, op["body"])
+			RestoreKey(st, p, op["body"])
 		}
 	}
 }
@@ -125,11 +125,11 @@ func privateKey(o *intent.Object) string {
 		return ""
 	}
 	switch spec := o.Spec.(type) {
-	case *intent.InboundSpec:
+	case *intent.ServiceSpec:
 		if spec.External != nil && spec.External.ExternalCerts != nil {
 			return spec.External.ExternalCerts.ServicePrivateKey
 		}
-	case *intent.OutboundSpec:
+	case *intent.ExternalServiceSpec:
 		if spec.TLS != nil {
 			return spec.TLS.ClientPrivateKey
 		}
@@ -137,7 +137,7 @@ func privateKey(o *intent.Object) string {
 		if spec.TLS != nil {
 			return spec.TLS.ClientPrivateKey
 		}
-	case *intent.AgentAuthoritySpec:
+	case *intent.AgentCASpec:
 		return spec.PrivateKey
 	}
 	return ""

@@ -129,7 +129,7 @@ func WithoutAppIntent(group *intent.Object, part Part) *intent.Object {
 
 // AppIntentsOf returns the placements of a group in EMCO's form that belong to a generic
 // placement intent. Clusters that a selector matches are named.
-func AppIntentsOf(set *state.Set, group *intent.Object, placementIntent string) []AppIntent {
+func AppIntentsOf(st *state.State, group *intent.Object, placementIntent string) []AppIntent {
 	out := []AppIntent{}
 	for _, p := range group.Spec.(*intent.GroupSpec).Placements {
 		above, name := p.SplitIntentName()
@@ -140,7 +140,7 @@ func AppIntentsOf(set *state.Set, group *intent.Object, placementIntent string) 
 		for _, r := range p.Clusters {
 			a.Spec.Intent.AllOf = append(a.Spec.Intent.AllOf, AllOf{ClusterRef: r})
 		}
-		for _, c := range set.SelectClusters(intent.ClusterChoice{Selector: p.Selector}) {
+		for _, c := range st.SelectClusters(intent.ClusterSelector{Selector: p.Selector}) {
 			a.Spec.Intent.AllOf = append(a.Spec.Intent.AllOf, AllOf{ClusterRef: intent.ClusterRef{ClusterProvider: c.Segment(2), Cluster: c.Name()}})
 		}
 		out = append(out, a)

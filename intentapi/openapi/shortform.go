@@ -24,16 +24,16 @@ var summaries = map[intent.Kind]string{
 	intent.KindLogicalCloud:    "A namespace that several groups of a project share, as in EMCO.",
 	intent.KindGroup:           "A namespace, and the clusters on which its apps run.",
 	intent.KindTrafficGroup:    "A named set of intents within a group. Other documents create it if it is absent.",
-	intent.KindInbound:         "A service that others may call, with all its clients and routes.",
+	intent.KindService:         "A service that others may call, with all its clients and routes.",
 	intent.KindClient:          "An app that may call a service, with all its access points.",
 	intent.KindAccessPoint:     "Calls that a client may make, or may not make.",
 	intent.KindRoutingRule:     "How calls of a service are routed: splits, retries, timeouts and more.",
-	intent.KindOutbound:        "A service outside the mesh that an app calls.",
+	intent.KindExternalService: "A service outside the mesh that an app calls.",
 	intent.KindIstioResource:   "Any other Istio object, and the clusters that get it.",
 	intent.KindRoleBinding:     "A role for users and groups.",
 	intent.KindGenerator:       "A gRPC server that gives clusters objects of its own.",
 	intent.KindGeneratorResult: "The last objects of a generator for one cluster. Only an export has it.",
-	intent.KindAgentAuthority:  "The CA that issues the certificates of agents.",
+	intent.KindAgentCA:         "The CA that issues the certificates of agents.",
 }
 
 // ShortForm returns the schema of the documents of a form.

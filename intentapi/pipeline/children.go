@@ -24,7 +24,7 @@ func pruneChildren(_ context.Context, w *write) error {
 	for _, op := range w.command.Ops {
 		cascades[op.Path] = cascades[op.Path] || op.Method == intent.Delete && op.Cascade
 	}
-	unlisted := slices.DeleteFunc(listBelow(w.set, w.Children.Roots), func(p intent.Path) bool {
+	unlisted := slices.DeleteFunc(listBelow(w.state, w.Children.Roots), func(p intent.Path) bool {
 		_, isWritten := cascades[p]
 		for above := p.Parent(); above != ""; above = above.Parent() {
 			isWritten = isWritten || cascades[above]
@@ -42,12 +42,12 @@ func pruneChildren(_ context.Context, w *write) error {
 }
 
 // listBelow returns the sorted paths of the objects below some roots, including those that only a rollout contains.
-func listBelow(set *state.Set, roots []intent.Path) (paths []intent.Path) {
+func listBelow(st *state.State, roots []intent.Path) (paths []intent.Path) {
 	for _, root := range roots {
-		for o := range set.Children(root) {
+		for o := range st.Children(root) {
 			paths = append(paths, o.Path)
 		}
-		for _, o := range set.RolloutsAt(root) {
+		for _, o := range st.RolloutsAt(root) {
 			for _, op := range o.Spec.(*intent.RolloutSpec).Resolved.Ops {
 				if op.Path != root && op.Path.IsWithin(root) {
 					paths = append(paths, op.Path)

@@ -21,7 +21,7 @@ func (w *write) preferMissingGrant(err error) error {
 	if !ok || !w.command.Confined || rejection.Kind == intent.Precondition || rejection.Kind == intent.Forbidden {
 		return err
 	}
-	return cmp.Or(grant.CheckOperations(w.set, w.command.Ops), err)
+	return cmp.Or(grant.CheckOperations(w.state, w.command.Ops), err)
 }
 
 // checkIntentGrants rejects a tenant's intents that need more than their project is granted.
@@ -35,7 +35,7 @@ func checkIntentGrants(_ context.Context, w *write) error {
 // checkAmendedRollouts checks the rest of each tenant's rollout that a write takes objects out of. The rest
 // may have fit only together with these, such as an intent with the move of its group. A deletion takes
 // out everything below its object too, so it needs no check.
-func checkAmendedRollouts(next *state.Set, ops []intent.Op, changes []state.Change) error {
+func checkAmendedRollouts(next *state.State, ops []intent.Op, changes []state.Change) error {
 	if !slices.ContainsFunc(ops, func(op intent.Op) bool { return op.Object != nil }) {
 		return nil
 	}
@@ -69,13 +69,13 @@ func checkRolloutGrants(ctx context.Context, w *write) error {
 	switch {
 	case w.decision.Repeated:
 	case c.Confined && w.Strategy != nil && w.Strategy.Metric != nil:
-		return grant.CheckMetricQuery(w.set, c.Ops, w.Strategy.Metric.Query)
+		return grant.CheckMetricQuery(w.state, c.Ops, w.Strategy.Metric.Query)
 	case c.Kind == rules.ControlRollout:
-		o := w.set.Get(c.Control.Rollout)
+		o := w.state.Get(c.Control.Rollout)
 		if !rollout.NeedsGrants(o.Spec.(*intent.RolloutSpec), c.Control.Action) {
 			return nil
 		}
-		if reason := rollout.LostGrant(ctx, w.set, o); reason != "" {
+		if reason := rollout.LostGrant(ctx, w.state, o); reason != "" {
 			return intent.Errorf(intent.Conflict, "rollout %s can only be rolled back, because %s", o.Path.Name(), reason)
 		}
 	}

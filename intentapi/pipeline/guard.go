@@ -64,7 +64,7 @@ const maxUndoneWrites = 50
 
 // undoneWrites returns a sentence for each object of a user that a restore deletes, reverts or brings back.
 // Objects that an unrelated store receives for the first time undo nothing.
-func undoneWrites(d *diff.Diff, backup *state.Set) (out []string) {
+func undoneWrites(d *diff.Diff, backup *state.State) (out []string) {
 	isRelated := d.Old.Timeline().IsRelated(backup.Timeline())
 	for _, c := range d.Changes {
 		switch {

@@ -11,7 +11,7 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// stages run in order, against one Set, and any of them can reject the write. If a concurrent write
+// stages run in order, against one State, and any of them can reject the write. If a concurrent write
 // changes something that they have read, all of them run again.
 var stages = []func(context.Context, *write) error{
 	// Complete the operations.
@@ -52,8 +52,8 @@ var warners = []func(context.Context, *write) ([]string, error){
 // Command is set, as far as the write got.
 func (p *Pipeline) Submit(ctx context.Context, caller Caller, operations Operations, options Options) (*Result, error) {
 	w := &write{}
-	applied, err := p.Store.Update(ctx, caller.priority(p.Store.Set(), options), func(set *state.Set) (*state.Outcome, error) {
-		w = &write{Pipeline: p, Options: options, caller: caller, set: set}
+	applied, err := p.Store.Update(ctx, caller.priority(p.Store.State(), options), func(st *state.State) (*state.Outcome, error) {
+		w = &write{Pipeline: p, Options: options, caller: caller, state: st}
 		if err := w.newCommand(operations); err != nil {
 			return nil, err
 		}
@@ -101,5 +101,5 @@ type Pipeline struct {
 // Store is the state that a Pipeline writes.
 type Store interface {
 	state.Updater
-	Set() *state.Set
+	State() *state.State
 }

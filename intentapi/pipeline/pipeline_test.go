@@ -19,7 +19,7 @@ import (
 
 var (
 	admin   = Caller{Identity: access.Unrestricted}
-	service = fleettest.InboundPath(0, 0)
+	service = fleettest.ServicePath(0, 0)
 )
 
 // hub is a pipeline with a service on cluster c0, and its client on c1.
@@ -51,8 +51,8 @@ func (h hub) allow(method string) intent.Op {
 func TestConcurrentUpdatesLoseNothing(t *testing.T) {
 	const writers = 32
 	h := newHub(t)
-	appendMark := func(set *state.Set) (rules.Command, error) {
-		o := *set.Get(service)
+	appendMark := func(st *state.State) (rules.Command, error) {
+		o := *st.Get(service)
 		o.Metadata.Description += "x"
 		runtime.Gosched() // let other writers read the same version
 		return Transaction(intent.Op{Method: intent.Put, Path: service, Object: &o}), nil
@@ -66,7 +66,7 @@ func TestConcurrentUpdatesLoseNothing(t *testing.T) {
 		})
 	}
 	running.Wait()
-	if got := len(h.Set().Get(service).Metadata.Description); got != writers {
+	if got := len(h.State().Get(service).Metadata.Description); got != writers {
 		t.Errorf("%d of %d updates were stored", got, writers)
 	}
 }
@@ -84,7 +84,7 @@ func TestIndependentWritesDontConflict(t *testing.T) {
 		"a revocation and a service": {{fleettest.RemoveOp(service + "/clients/c/access-points/ap")}, fleettest.ServiceOps(t, 0, 2)},
 	} {
 		h, attempts := newHub(t), 0
-		_, err := h.Submit(t.Context(), admin, func(*state.Set) (rules.Command, error) {
+		_, err := h.Submit(t.Context(), admin, func(*state.State) (rules.Command, error) {
 			if attempts++; attempts == 1 {
 				h.mustSubmit(Options{}, writes[1]...)
 			}
@@ -119,7 +119,7 @@ func TestWriteDuringRollout(t *testing.T) {
 			result := h.mustSubmit(inWaves, test.ops(h)...)
 
 			var got []string
-			for _, o := range h.Set().Rollouts() {
+			for _, o := range h.State().Rollouts() {
 				got = append(got, string(o.Spec.(*intent.RolloutSpec).Progress.Phase))
 			}
 			for _, c := range result.Changes {

@@ -23,7 +23,7 @@ func leaveDeletionsToRollouts(_ context.Context, w *write) error {
 	for i := range marked {
 		marked[i].Prune = marked[i].Method == intent.Delete
 	}
-	for _, o := range rules.Overlaps(w.set, marked) {
+	for _, o := range rules.Overlaps(w.state, marked) {
 		for _, i := range o.Repeated {
 			w.command.Ops[i].Prune = marked[i].Prune
 		}
@@ -67,7 +67,7 @@ func (w *write) supersedeRepeatedRollouts() bool {
 	if w.Strategy == nil || len(w.command.Supersedes) > 0 {
 		return false
 	}
-	for _, o := range rules.Overlaps(w.set, w.command.Ops) {
+	for _, o := range rules.Overlaps(w.state, w.command.Ops) {
 		if len(o.Repeated) > 0 && o.Rollout.Spec.(*intent.RolloutSpec).Progress.Phase != waves.RollingBack {
 			w.supersede(o.Rollout)
 		}
@@ -75,7 +75,7 @@ func (w *write) supersedeRepeatedRollouts() bool {
 	for i := range slices.Backward(w.command.Supersedes) { // a folder also repeats unrelated rollouts
 		trial := w.command
 		trial.Supersedes = slices.Delete(slices.Clone(trial.Supersedes), i, i+1)
-		if _, err := rules.Decide(w.set, trial); err == nil {
+		if _, err := rules.Decide(w.state, trial); err == nil {
 			w.command = trial
 		}
 	}
@@ -96,8 +96,8 @@ func (w *write) supersede(o *intent.Object) bool {
 // competingRollouts returns the active rollouts whose objects the write overrides, or whose services it affects.
 func (w *write) competingRollouts(inWaves *diff.Diff) []*intent.Object {
 	projects := intent.ProjectsOf(intent.PathsOf(w.command.Ops))
-	competing := rollout.FindOverlapping(w.set, inWaves.Units(), projects, w.set.ActiveRollouts())
-	for _, o := range rules.Overlaps(w.set, w.command.Ops) {
+	competing := rollout.FindOverlapping(w.state, inWaves.Units(), projects, w.state.ActiveRollouts())
+	for _, o := range rules.Overlaps(w.state, w.command.Ops) {
 		if len(o.Overriding) > 0 && !slices.Contains(competing, o.Rollout) {
 			competing = append(competing, o.Rollout)
 		}
@@ -142,7 +142,7 @@ func planRollout(ctx context.Context, w *write) error {
 		return err
 	}
 	if len(steps) == 0 {
-		if len(rules.Overlaps(w.set, w.command.Ops)) > 0 {
+		if len(rules.Overlaps(w.state, w.command.Ops)) > 0 {
 			return nil
 		}
 		if slices.ContainsFunc(w.diff.Changes, isSuperseded) {
@@ -156,7 +156,7 @@ func planRollout(ctx context.Context, w *write) error {
 
 	w.warnings = append(w.warnings, warnings...)
 	w.command.Rollout = &rules.RolloutPlan{Strategy: *w.Strategy, Steps: steps}
-	w.decision, err = rules.Decide(w.set, w.command)
+	w.decision, err = rules.Decide(w.state, w.command)
 	return err
 }
 
@@ -167,12 +167,12 @@ func (w *write) diffInWaves() (*diff.Diff, []intent.Op, error) {
 	if len(immediate.Ops) == 0 {
 		return w.diff, nil, nil
 	}
-	first, err := rules.Decide(w.set, immediate)
+	first, err := rules.Decide(w.state, immediate)
 	if err != nil {
 		return nil, nil, err
 	}
 
-	rest := slices.DeleteFunc(state.ChangedPaths(w.diff.Changes), func(p intent.Path) bool { return w.set.Get(p) != first.Next.Get(p) })
+	rest := slices.DeleteFunc(state.ChangedPaths(w.diff.Changes), func(p intent.Path) bool { return w.state.Get(p) != first.Next.Get(p) })
 	return diff.New(first.Next, w.diff.New, first.Next.ChangesTo(w.diff.New, rest)), immediate.Ops, nil
 }
 
@@ -193,7 +193,7 @@ func warnOfAmendedRollouts(_ context.Context, w *write) (out []string, _ error) 
 	for _, p := range w.command.Supersedes {
 		out = append(out, "the write replaces rollout "+p.Name()+": its clusters lose its change until their wave is reached again")
 	}
-	overlaps := rules.Overlaps(w.set, w.command.Ops)
+	overlaps := rules.Overlaps(w.state, w.command.Ops)
 	name := func(indexes []int) string {
 		var paths []intent.Path
 		for _, i := range indexes {

@@ -20,7 +20,7 @@ func lintIntents(ctx context.Context, w *write) ([]string, error) {
 	case w.SkipLint || !w.isValidated():
 		return nil, nil
 	case len(w.diff.Changes) == 0:
-		return lint.CurrentWarnings(ctx, w.set, w.caller.CanRead, intent.PathsOf(w.command.Ops)...)
+		return lint.CurrentWarnings(ctx, w.state, w.caller.CanRead, intent.PathsOf(w.command.Ops)...)
 	}
 	return lint.WriteWarnings(ctx, w.diff, w.caller.CanRead)
 }
@@ -49,25 +49,25 @@ func warnOfHeldClusters(ctx context.Context, w *write) ([]string, error) {
 		return nil, nil
 	}
 	changed, err := w.diff.ChangedClusters(ctx)
-	held := slices.DeleteFunc(changed, func(cluster intent.Path) bool { return !w.set.IsHeld(cluster) })
+	held := slices.DeleteFunc(changed, func(cluster intent.Path) bool { return !w.state.IsHeld(cluster) })
 	if err != nil || len(held) == 0 {
 		return nil, err
 	}
-	return []string{"the write does not reach " + w.set.DescribeClusters(held) + ", where an agent holds back updates: see `meshwright cluster accept --help`"}, nil
+	return []string{"the write does not reach " + w.state.DescribeClusters(held) + ", where an agent holds back updates: see `meshwright cluster accept --help`"}, nil
 }
 
 // mayAffectHeldCluster is much cheaper than comparing the objects.
 func (w *write) mayAffectHeldCluster() bool {
-	if !w.set.HasAcknowledgments("") {
+	if !w.state.HasAcknowledgments("") {
 		return false
 	}
 	var lists [][]intent.Path
 	for _, unit := range w.diff.Units() {
-		for _, set := range []*state.Set{w.diff.Old, w.diff.New} {
-			lists = append(lists, w.diff.Clusters(set, set.Get(unit)))
+		for _, st := range []*state.State{w.diff.Old, w.diff.New} {
+			lists = append(lists, w.diff.Clusters(st, st.Get(unit)))
 		}
 	}
-	return slices.ContainsFunc(state.UniteClusters(lists...), w.set.IsHeld)
+	return slices.ContainsFunc(state.UniteClusters(lists...), w.state.IsHeld)
 }
 
 func warnOfGrants(_ context.Context, w *write) ([]string, error) {
@@ -88,20 +88,20 @@ func warnOfUnencryptedKeys(_ context.Context, w *write) (out []string, _ error) 
 }
 
 func warnOfIgnoredFields(_ context.Context, w *write) ([]string, error) {
-	if !rules.IsClaim(w.set, w.command) {
+	if !rules.IsRegistration(w.state, w.command) {
 		return nil, nil
 	}
 	return IgnoredFieldWarnings(w.diff.New, w.command.Ops[0].Path), nil
 }
 
 // IgnoredFieldWarnings tells the author of a claim which fields were ignored.
-func IgnoredFieldWarnings(set *state.Set, cluster intent.Path) []string {
-	fields := set.IgnoredFields(cluster)
+func IgnoredFieldWarnings(st *state.State, cluster intent.Path) []string {
+	fields := st.IgnoredFields(cluster)
 	if len(fields) == 0 {
 		return nil
 	}
 	remedy := "an admin can update the cluster's record, or allow the change in the installer's role binding"
-	if len(set.RolloutsAt(cluster)) > 0 {
+	if len(st.RolloutsAt(cluster)) > 0 {
 		remedy = "a rollout is changing the cluster's record, so try again when it has ended"
 	}
 	return []string{"ignored the installer's change to " + strings.Join(fields, ", ") + ": " + remedy}

@@ -28,23 +28,23 @@ type Caller struct {
 	CanSee  func(cluster intent.Path, intents ...intent.Path) bool
 }
 
-func (c Caller) priority(set *state.Set, options Options) state.Priority {
+func (c Caller) priority(st *state.State, options Options) state.Priority {
 	switch {
 	case options.IsUrgent:
 		return state.UrgentPriority
-	case c.HasRole(set, intent.EditAllProjects):
+	case c.HasRole(st, intent.EditAllProjects):
 		return state.NormalPriority
 	}
 	return state.TenantPriority
 }
 
 // Operations returns the command of a write, without its time and author. It is called for each attempt, so it can
-// derive new objects from the stored objects. It must read them only from the given Set.
-type Operations func(*state.Set) (rules.Command, error)
+// derive new objects from the stored objects. It must read them only from the given State.
+type Operations func(*state.State) (rules.Command, error)
 
 // Fixed returns the Operations for a command that doesn't depend on the state.
 func Fixed(command rules.Command) Operations {
-	return func(*state.Set) (rules.Command, error) { return command, nil }
+	return func(*state.State) (rules.Command, error) { return command, nil }
 }
 
 // Transaction returns the command that applies all operations or none.
@@ -82,7 +82,7 @@ type write struct {
 	*Pipeline
 	Options
 	caller Caller
-	set    *state.Set
+	state  *state.State
 
 	command  rules.Command
 	decision *rules.Decision
@@ -95,16 +95,16 @@ type write struct {
 func (w *write) newCommand(operations Operations) error {
 	// The roles come first, because an error of operations can reveal the stored objects.
 	author := rules.Command{By: w.caller.Name, Authorization: w.caller.Authorization(w.caller.Required...)}
-	if err := rules.Authorize(w.set, author); err != nil {
+	if err := rules.Authorize(w.state, author); err != nil {
 		return err
 	}
-	c, err := operations(w.set)
+	c, err := operations(w.state)
 	if err != nil {
 		return err
 	}
 	c.At, c.Lease = w.Now().UTC().Truncate(time.Millisecond), cmp.Or(c.Lease, w.Lease)
 	c.By, c.Authorization, c.Tenant = author.By, author.Authorization, w.caller.Tenant
-	c.Confined = !w.caller.HasRole(w.set, intent.EditAllProjects)
+	c.Confined = !w.caller.HasRole(w.state, intent.EditAllProjects)
 	if !w.DryRun {
 		c.ID, c.Digest = w.IdempotencyKey, w.Digest
 	}
@@ -115,14 +115,14 @@ func (w *write) newCommand(operations Operations) error {
 
 // applyRules applies the command to a copy of the state, and starts the diff that the later stages read.
 func applyRules(_ context.Context, w *write) (err error) {
-	w.decision, err = rules.Decide(w.set, w.command)
+	w.decision, err = rules.Decide(w.state, w.command)
 	if err != nil && w.supersedeRepeatedRollouts() {
-		w.decision, err = rules.Decide(w.set, w.command)
+		w.decision, err = rules.Decide(w.state, w.command)
 	}
 	if err != nil {
 		return w.preferMissingGrant(err)
 	}
-	w.diff = diff.New(w.set, w.decision.Next, w.decision.Changes)
+	w.diff = diff.New(w.state, w.decision.Next, w.decision.Changes)
 	return nil
 }
 
@@ -154,19 +154,19 @@ var projectRE = regexp.MustCompile(`/v2/projects/[^/\s]+/`)
 
 // hideOtherProjects replaces the sentences of a conflict that name an object which the caller may not read.
 func (w *write) hideOtherProjects(err error) error {
-	refusal, ok := errors.AsType[*intent.Error](err)
-	if !ok || refusal.Kind != intent.Conflict {
+	rejection, ok := errors.AsType[*intent.Error](err)
+	if !ok || rejection.Kind != intent.Conflict {
 		return err
 	}
 	hide := func(text *string, replacement string) {
 		for _, project := range projectRE.FindAllString(*text, -1) {
-			if !w.caller.HasRole(w.set, intent.RequireRole([]intent.Role{intent.Viewer, intent.Editor, intent.Admin}, intent.Path(project))) {
+			if !w.caller.HasRole(w.state, intent.RequireRole([]intent.Role{intent.Viewer, intent.Editor, intent.Admin}, intent.Path(project))) {
 				*text = replacement
 			}
 		}
 	}
-	hidden := *refusal
-	hidden.Violations = slices.Clone(refusal.Violations)
+	hidden := *rejection
+	hidden.Violations = slices.Clone(rejection.Violations)
 	hide(&hidden.Detail, "it conflicts with an intent that you may not read: change it, or ask an admin")
 	for i := range hidden.Violations {
 		hide(&hidden.Violations[i].Message, "is claimed by an intent that you may not read: choose another, or ask an admin")

@@ -26,25 +26,25 @@ func AgentName(cluster intent.Path) string {
 	return "spiffe://" + edgeTrustDomain + edgePath + cluster.ClusterName()
 }
 
-// IdentifyAgent returns the identity in a client certificate that the authority has issued.
+// IdentifyAgent returns the identity in a client certificate that the CA has issued.
 // [Identity.IsRevoked] says whether the certificate still counts.
-func (a *Authority) IdentifyAgent(certificate *x509.Certificate, now time.Time) (*Identity, error) {
+func (a *CA) IdentifyAgent(certificate *x509.Certificate, now time.Time) (*Identity, error) {
 	id, err := identityFromCertificate(certificate)
 	if err != nil {
 		return nil, err
 	}
-	// An authority that somebody has brought may have issued certificates for other purposes.
+	// A CA that somebody has brought may have issued certificates for other purposes.
 	if id.edgeCluster == "" || !strings.HasPrefix(id.Name, "spiffe://"+edgeTrustDomain+"/") {
 		return nil, CredentialError("the client certificate is not that of an agent")
 	}
-	authorities := x509.NewCertPool()
+	cas := x509.NewCertPool()
 	for _, c := range a.Certificates {
-		authorities.AddCert(c)
+		cas.AddCert(c)
 	}
 	if early := certificate.NotBefore.Sub(now); early > 0 && early < MaxAgentClockSkew {
 		now = certificate.NotBefore
 	}
-	chains, err := certificate.Verify(x509.VerifyOptions{Roots: authorities, CurrentTime: now, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}})
+	chains, err := certificate.Verify(x509.VerifyOptions{Roots: cas, CurrentTime: now, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}})
 	var invalid x509.CertificateInvalidError
 	switch {
 	case errors.As(err, &invalid) && invalid.Reason == x509.Expired:
@@ -52,27 +52,27 @@ func (a *Authority) IdentifyAgent(certificate *x509.Certificate, now time.Time) 
 	case err != nil:
 		return nil, CredentialError("the client certificate is of no authority that this server trusts")
 	}
-	id.agentAuthority = chains[0][len(chains[0])-1]
+	id.agentCA = chains[0][len(chains[0])-1]
 	return id, nil
 }
 
 // IsRevoked reports whether a certificate that gives the role edge does not count any more,
 // by the content of a store: its cluster is quarantined, or had a revocation after it was issued. The
 // certificate of an agent is also revoked when its cluster is deleted, and when it is not of
-// the current authority, which is nil if there is none.
-func (i *Identity) IsRevoked(set *state.Set, authority *Authority) bool {
+// the current CA, which is nil if there is none.
+func (i *Identity) IsRevoked(st *state.State, ca *CA) bool {
 	cluster := intent.ParseClusterName(i.edgeCluster)
 	switch {
 	case i.edgeCluster == "":
 		return false
-	case set.IsQuarantined(cluster):
+	case st.IsQuarantined(cluster):
 		return true
-	case i.agentAuthority == nil:
-		return i.issuedAt.Before(set.RevokedBefore(cluster))
-	case authority == nil || !slices.ContainsFunc(authority.Certificates, i.agentAuthority.Equal):
+	case i.agentCA == nil:
+		return i.issuedAt.Before(st.RevokedBefore(cluster))
+	case ca == nil || !slices.ContainsFunc(ca.Certificates, i.agentCA.Equal):
 		return true
 	}
-	return set.Get(cluster) == nil || i.issuedAt.Before(set.AgentCertificatesValidFrom(cluster))
+	return st.Get(cluster) == nil || i.issuedAt.Before(st.AgentCertificatesValidFrom(cluster))
 }
 
 // EdgeCluster returns the cluster for which the certificate itself gives the role edge, or
@@ -83,7 +83,7 @@ func (i *Identity) EdgeCluster() intent.Path { return intent.ParseClusterName(i.
 func (i *Identity) IssuedAt() time.Time { return i.issuedAt }
 
 // IsAgentOf reports whether the identity is that of a cluster's own agent. The role edge is not
-// enough for that, and neither is a certificate of another authority.
+// enough for that, and neither is a certificate of another CA.
 func (i *Identity) IsAgentOf(cluster intent.Path) bool {
-	return i.agentAuthority != nil && i.EdgeCluster() == cluster
+	return i.agentCA != nil && i.EdgeCluster() == cluster
 }

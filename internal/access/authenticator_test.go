@@ -203,7 +203,7 @@ func connection(pair tls.Certificate) *tls.ConnectionState {
 // TestCertificates checks the name of the identity in a certificate, and that it
 // can't be the name of a token's identity.
 func TestCertificates(t *testing.T) {
-	authority := accesstest.NewAuthority(t)
+	ca := accesstest.NewCA(t)
 	uri := func(s string) *url.URL {
 		u, err := url.Parse(s)
 		if err != nil {
@@ -228,7 +228,7 @@ func TestCertificates(t *testing.T) {
 		"expired":           {x509.Certificate{Subject: pkix.Name{CommonName: "alice"}, NotAfter: time.Now().Add(-time.Minute)}, "the credential has expired"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			id, err := v.Authenticate(t.Context(), connection(authority.ClientCertificate(&test.template)), nil)
+			id, err := v.Authenticate(t.Context(), connection(ca.ClientCertificate(&test.template)), nil)
 			got := ""
 			if err != nil {
 				got = err.Error()
@@ -245,9 +245,9 @@ func TestCertificates(t *testing.T) {
 // TestCredentialPrecedence checks which credential is used when a request has several or
 // none.
 func TestCredentialPrecedence(t *testing.T) {
-	issuer, authority := accesstest.NewIssuer(t), accesstest.NewAuthority(t)
+	issuer, ca := accesstest.NewIssuer(t), accesstest.NewCA(t)
 	v := newAuthenticator(t, func(c *access.Config) { c.Issuers = []string{issuer.URL} })
-	alice := connection(authority.ClientCertificate(&x509.Certificate{Subject: pkix.Name{CommonName: "alice"}}))
+	alice := connection(ca.ClientCertificate(&x509.Certificate{Subject: pkix.Name{CommonName: "alice"}}))
 	unverified := &tls.ConnectionState{PeerCertificates: alice.PeerCertificates}
 	bob := "Bearer " + issuer.Token("bob")
 	for name, test := range map[string]struct {
@@ -268,9 +268,9 @@ func TestCredentialPrecedence(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			id, err := v.Authenticate(t.Context(), test.connection, test.headers)
 			got := ""
-			var refusal access.CredentialError
-			if errors.As(err, &refusal) {
-				got = string(refusal)
+			var rejection access.CredentialError
+			if errors.As(err, &rejection) {
+				got = string(rejection)
 			} else {
 				got = id.Name
 			}
@@ -283,7 +283,7 @@ func TestCredentialPrecedence(t *testing.T) {
 
 // TestAuthorization checks which callers need a role from the store to read a bundle.
 func TestAuthorization(t *testing.T) {
-	authority := accesstest.NewAuthority(t)
+	ca := accesstest.NewCA(t)
 	v := newAuthenticator(t, func(c *access.Config) { c.Admins = []string{"root"} })
 	edge, err := url.Parse("spiffe://mesh.example/edge/acme/a")
 	if err != nil {
@@ -301,7 +301,7 @@ func TestAuthorization(t *testing.T) {
 		"user":         {x509.Certificate{Subject: pkix.Name{CommonName: "alice", Organization: []string{"ops"}}}, bundle, &state.Authorization{Groups: []string{"ops"}, Required: []intent.RoleRequirement{bundle}}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			id, err := v.Authenticate(t.Context(), connection(authority.ClientCertificate(&test.certificate)), nil)
+			id, err := v.Authenticate(t.Context(), connection(ca.ClientCertificate(&test.certificate)), nil)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -367,7 +367,7 @@ func FuzzCertificate(f *testing.F) {
 				t.Errorf("the certificate with %q, %q, %q has the name %q", common, organization, id, name)
 			}
 		}
-		for _, cluster := range who.EdgeClusters(state.NewSet()) {
+		for _, cluster := range who.EdgeClusters(state.New()) {
 			if intent.ParseClusterName(cluster) == "" || !strings.HasSuffix(id, "/edge/"+cluster) {
 				t.Errorf("%q is the edge of %q", id, cluster)
 			}

@@ -33,7 +33,7 @@ type CertificateReloader struct {
 type CertificateConfig struct {
 	Listener          string // xds, rest or raft: a label of the metrics
 	CertFile, KeyFile string
-	ClientCAFile      string             // authorities of client certificates; "": clients are not asked for any
+	ClientCAFile      string             // CAs of client certificates; "": clients are not asked for any
 	ClientAuth        tls.ClientAuthType // whether a client must have a certificate
 	Logger            *slog.Logger
 	Registerer        prometheus.Registerer // nil: metrics are not exported

@@ -18,10 +18,10 @@ import (
 // TestExpirationMetric renews a certificate. The metric shows it although no client
 // connects: an alert must end once its cause is gone.
 func TestExpirationMetric(t *testing.T) {
-	authority := accesstest.NewAuthority(t)
-	certFile, keyFile := authority.ServerFiles()
+	ca := accesstest.NewCA(t)
+	certFile, keyFile := ca.ServerFiles()
 	end := time.Now().AddDate(1, 0, 0).Truncate(time.Second)
-	newCert, newKey := authority.WriteFiles(authority.ClientCertificate(&x509.Certificate{NotAfter: end}))
+	newCert, newKey := ca.WriteFiles(ca.ClientCertificate(&x509.Certificate{NotAfter: end}))
 	synctest.Test(t, func(t *testing.T) {
 		registry := prometheus.NewRegistry()
 		if _, err := access.NewCertificateReloader(access.CertificateConfig{

@@ -22,8 +22,8 @@ type Identity struct {
 	isAdmin     bool   // by the server's configuration
 	edgeCluster string // provider/cluster: the credential itself gives the role edge for it
 
-	issuedAt       time.Time         // of a certificate
-	agentAuthority *x509.Certificate // that issued the certificate, if an agent authority did
+	issuedAt time.Time         // of a certificate
+	agentCA  *x509.Certificate // that issued the certificate, if an agent CA did
 }
 
 // Unrestricted is the identity of every caller when the server asks for no
@@ -31,9 +31,9 @@ type Identity struct {
 var Unrestricted = &Identity{isAdmin: true}
 
 // HasRole reports whether the identity meets a requirement: by its credential, by
-// the server's configuration, or by the role bindings in a Set.
-func (i *Identity) HasRole(set *state.Set, q intent.RoleRequirement) bool {
-	return i.hasOwnRole(q) || set.HasRole(i.Name, i.Groups, q)
+// the server's configuration, or by the role bindings in a State.
+func (i *Identity) HasRole(st *state.State, q intent.RoleRequirement) bool {
+	return i.hasOwnRole(q) || st.HasRole(i.Name, i.Groups, q)
 }
 
 // hasOwnRole reports whether the identity meets a requirement whatever the store
@@ -45,8 +45,8 @@ func (i *Identity) hasOwnRole(q intent.RoleRequirement) bool {
 }
 
 // Roles returns the roles of the identity, without their subjects: by its credential, by
-// the server's configuration, and by the role bindings in a Set.
-func (i *Identity) Roles(set *state.Set) []intent.RoleBindingSpec {
+// the server's configuration, and by the role bindings in a State.
+func (i *Identity) Roles(st *state.State) []intent.RoleBindingSpec {
 	var out []intent.RoleBindingSpec
 	add := func(b intent.RoleBindingSpec) {
 		b.Subjects = nil
@@ -60,7 +60,7 @@ func (i *Identity) Roles(set *state.Set) []intent.RoleBindingSpec {
 	if i.edgeCluster != "" {
 		add(intent.RoleBindingSpec{Role: intent.Edge, Cluster: i.edgeCluster})
 	}
-	for b := range set.RoleBindings(i.Name, i.Groups) {
+	for b := range st.RoleBindings(i.Name, i.Groups) {
 		add(*b)
 	}
 	return out
@@ -82,18 +82,18 @@ func (i *Identity) Authorization(required ...intent.RoleRequirement) *state.Auth
 }
 
 // IsEdge reports whether a cluster is among the EdgeClusters, without listing them: an agent may have hundreds.
-func (i *Identity) IsEdge(set *state.Set, cluster intent.Path) bool {
-	return i.edgeCluster != "" && i.edgeCluster == cluster.ClusterName() || set.IsEdge(i.Name, i.Groups, cluster)
+func (i *Identity) IsEdge(st *state.State, cluster intent.Path) bool {
+	return i.edgeCluster != "" && i.edgeCluster == cluster.ClusterName() || st.IsEdge(i.Name, i.Groups, cluster)
 }
 
 // EdgeClusters returns the clusters, as provider/cluster, for which the identity has
 // the role edge.
-func (i *Identity) EdgeClusters(set *state.Set) []string {
+func (i *Identity) EdgeClusters(st *state.State) []string {
 	var out []string
 	if i.edgeCluster != "" {
 		out = append(out, i.edgeCluster)
 	}
-	for b := range set.RoleBindings(i.Name, i.Groups) {
+	for b := range st.RoleBindings(i.Name, i.Groups) {
 		if b.Role == intent.Edge && !slices.Contains(out, b.Cluster) {
 			out = append(out, b.Cluster)
 		}

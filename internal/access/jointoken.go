@@ -11,7 +11,7 @@ import (
 )
 
 // A join token is the name of a cluster, a random text, and the fingerprint of the agent
-// authority's key: acme/shop-1/SECRET:PIN. The agent authenticates the hub by the pin. It never
+// CA's key: acme/shop-1/SECRET:PIN. The agent authenticates the hub by the pin. It never
 // sends the secret, but signs its request with a key that derives from it. A shared token has AnyCluster
 // in the place of shop-1, which each site replaces with its name.
 
@@ -33,8 +33,8 @@ func NewSharedToken(provider string) (token, id, hash string) {
 	return token, id, hash
 }
 
-// Pin returns a token with the fingerprint of the authority's key.
-func (a *Authority) Pin(token string) string {
+// Pin returns a token with the fingerprint of the CA's key.
+func (a *CA) Pin(token string) string {
 	return token + ":" + KeyFingerprint(a.Certificates[0].RawSubjectPublicKeyInfo)
 }
 

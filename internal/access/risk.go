@@ -13,7 +13,7 @@ type Risk struct {
 	Effect string // a sentence about the possible harm, without a period
 }
 
-// Acceptance returns the end of a refusal, which says how to accept the risk.
+// Acceptance returns the end of a rejection, which says how to accept the risk.
 func (r Risk) Acceptance() string { return "accept the risk with --insecure " + r.Name }
 
 // Risks are all risks of one program.

@@ -16,8 +16,8 @@ var tenantRoles = []intent.Role{intent.Editor, intent.Viewer, intent.Installer, 
 //
 // The strongest role decides, so that an editor can't use up the limits of a project that it only views.
 // Among equal roles it is the one for the project or cluster of the request, or else the first.
-func (i *Identity) Tenant(set *state.Set, request intent.RoleRequirement) (tenant intent.Path, isTenant bool) {
-	if i.HasRole(set, intent.EditAllProjects) {
+func (i *Identity) Tenant(st *state.State, request intent.RoleRequirement) (tenant intent.Path, isTenant bool) {
+	if i.HasRole(st, intent.EditAllProjects) {
 		return "", false
 	}
 	best := 2 * len(tenantRoles)
@@ -37,7 +37,7 @@ func (i *Identity) Tenant(set *state.Set, request intent.RoleRequirement) (tenan
 	if i.edgeCluster != "" {
 		consider(&intent.RoleBindingSpec{Role: intent.Edge, Cluster: i.edgeCluster})
 	}
-	for b := range set.RoleBindings(i.Name, i.Groups) {
+	for b := range st.RoleBindings(i.Name, i.Groups) {
 		consider(b)
 	}
 	return tenant, true

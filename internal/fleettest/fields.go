@@ -120,31 +120,31 @@ func (b *FleetBuilder) protocol() intent.Protocol {
 	return intent.Protocol(b.one("protocol", "HTTP", "HTTP2", "GRPC", "GRPC-WEB", "HTTPS", "TLS", "TCP", "MONGO", "MYSQL", "REDIS"))
 }
 
-var outboundFields = []optionalField[*intent.OutboundSpec]{
-	{"appLabel", 40, func(_ *FleetBuilder, s *intent.OutboundSpec) { s.AppLabel = "app=web" }},
-	{"same host", 20, func(_ *FleetBuilder, s *intent.OutboundSpec) { s.ExternalServiceName = "shared.example.net" }},
-	{"protocol", 50, func(b *FleetBuilder, s *intent.OutboundSpec) {
+var externalServiceFields = []optionalField[*intent.ExternalServiceSpec]{
+	{"appLabel", 40, func(_ *FleetBuilder, s *intent.ExternalServiceSpec) { s.AppLabel = "app=web" }},
+	{"same host", 20, func(_ *FleetBuilder, s *intent.ExternalServiceSpec) { s.ExternalServiceName = "shared.example.net" }},
+	{"protocol", 50, func(b *FleetBuilder, s *intent.ExternalServiceSpec) {
 		s.Protocol = intent.Protocol(b.one("protocol", "HTTP", "GRPC", "HTTPS", "TLS", "TCP", "MYSQL"))
 	}},
-	{"static", 25, func(_ *FleetBuilder, s *intent.OutboundSpec) {
+	{"static", 25, func(_ *FleetBuilder, s *intent.ExternalServiceSpec) {
 		s.Resolution, s.Endpoints = "STATIC", []string{"203.0.113.1", "2001:db8:ffff::1"}
 	}},
-	{"endpoints", 25, func(_ *FleetBuilder, s *intent.OutboundSpec) {
+	{"endpoints", 25, func(_ *FleetBuilder, s *intent.ExternalServiceSpec) {
 		s.Resolution, s.Endpoints = "DNS", []string{"elsewhere.example.net"}
 	}},
-	{"unresolved", 15, func(_ *FleetBuilder, s *intent.OutboundSpec) { s.Resolution, s.Endpoints = "NONE", nil }},
-	{"TLS", 30, func(_ *FleetBuilder, s *intent.OutboundSpec) {
-		s.Protocol, s.TLS = "HTTP", &intent.OutboundTLS{Mode: "SIMPLE", SNI: "sni.example.net", CACertificate: KeyPair().ServiceCertificate}
+	{"unresolved", 15, func(_ *FleetBuilder, s *intent.ExternalServiceSpec) { s.Resolution, s.Endpoints = "NONE", nil }},
+	{"TLS", 30, func(_ *FleetBuilder, s *intent.ExternalServiceSpec) {
+		s.Protocol, s.TLS = "HTTP", &intent.ExternalServiceTLS{Mode: "SIMPLE", SNI: "sni.example.net", CACertificate: KeyPair().ServiceCertificate}
 	}},
-	{"mutual TLS", 20, func(_ *FleetBuilder, s *intent.OutboundSpec) {
+	{"mutual TLS", 20, func(_ *FleetBuilder, s *intent.ExternalServiceSpec) {
 		s.Protocol = "HTTP"
-		s.TLS = &intent.OutboundTLS{Mode: "MUTUAL", ClientCertificate: KeyPair().ServiceCertificate, ClientPrivateKey: KeyPair().ServicePrivateKey, CACertificate: KeyPair().ServiceCertificate}
+		s.TLS = &intent.ExternalServiceTLS{Mode: "MUTUAL", ClientCertificate: KeyPair().ServiceCertificate, ClientPrivateKey: KeyPair().ServicePrivateKey, CACertificate: KeyPair().ServiceCertificate}
 	}},
-	{"credentialName", 20, func(_ *FleetBuilder, s *intent.OutboundSpec) {
-		s.Protocol, s.TLS = "HTTP", &intent.OutboundTLS{Mode: "MUTUAL", CredentialName: "their-secret"}
+	{"credentialName", 20, func(_ *FleetBuilder, s *intent.ExternalServiceSpec) {
+		s.Protocol, s.TLS = "HTTP", &intent.ExternalServiceTLS{Mode: "MUTUAL", CredentialName: "their-secret"}
 	}},
-	{"no TLS", 20, func(_ *FleetBuilder, s *intent.OutboundSpec) { s.TLS = &intent.OutboundTLS{Mode: "NONE"} }},
-	{"egressGateway", 40, func(_ *FleetBuilder, s *intent.OutboundSpec) { s.EgressGateway = true }},
+	{"no TLS", 20, func(_ *FleetBuilder, s *intent.ExternalServiceSpec) { s.TLS = &intent.ExternalServiceTLS{Mode: "NONE"} }},
+	{"egressGateway", 40, func(_ *FleetBuilder, s *intent.ExternalServiceSpec) { s.EgressGateway = true }},
 }
 
 var istioResourceFields = []optionalField[*intent.IstioResourceSpec]{
@@ -190,77 +190,77 @@ func NewKeyPair(seed byte) *intent.Certificates {
 	return &intent.Certificates{ServiceCertificate: text("CERTIFICATE", cert), ServicePrivateKey: text("PRIVATE KEY", der)}
 }
 
-var inboundFields = []optionalField[*intent.InboundSpec]{
-	{"protocol", 70, func(b *FleetBuilder, s *intent.InboundSpec) { s.Protocol = b.protocol() }},
-	{"targetPort", 30, func(_ *FleetBuilder, s *intent.InboundSpec) { s.TargetPort = 8080 }},
-	{"ports", 30, func(b *FleetBuilder, s *intent.InboundSpec) {
+var serviceFields = []optionalField[*intent.ServiceSpec]{
+	{"protocol", 70, func(b *FleetBuilder, s *intent.ServiceSpec) { s.Protocol = b.protocol() }},
+	{"targetPort", 30, func(_ *FleetBuilder, s *intent.ServiceSpec) { s.TargetPort = 8080 }},
+	{"ports", 30, func(b *FleetBuilder, s *intent.ServiceSpec) {
 		s.Ports = []intent.ServicePort{{Port: 81, Protocol: b.protocol(), TargetPort: 8081}, {Name: "admin", Port: 82, Protocol: b.protocol()}}
 	}},
-	{"openPorts", 15, func(_ *FleetBuilder, s *intent.InboundSpec) { s.OpenPorts = []int{90, 9090} }},
-	{"globalName", 20, func(b *FleetBuilder, s *intent.InboundSpec) { s.GlobalName = s.ServiceName + ".example" }},
-	{"own name", 10, func(b *FleetBuilder, s *intent.InboundSpec) {
+	{"openPorts", 15, func(_ *FleetBuilder, s *intent.ServiceSpec) { s.OpenPorts = []int{90, 9090} }},
+	{"globalName", 20, func(b *FleetBuilder, s *intent.ServiceSpec) { s.GlobalName = s.ServiceName + ".example" }},
+	{"own name", 10, func(b *FleetBuilder, s *intent.ServiceSpec) {
 		s.GlobalName = s.ServiceName + "." + b.in.Spec.(*intent.GroupSpec).Namespace + ".svc.cluster.local"
 	}},
-	{"shared service name", 20, func(b *FleetBuilder, s *intent.InboundSpec) {
+	{"shared service name", 20, func(b *FleetBuilder, s *intent.ServiceSpec) {
 		s.GlobalName, s.ServiceName = s.ServiceName+".shared.example", "shared"
 	}},
-	{"external", 30, func(b *FleetBuilder, s *intent.InboundSpec) {
+	{"external", 30, func(b *FleetBuilder, s *intent.ServiceSpec) {
 		s.ExternalSupport, s.ExternalName = true, b.unique()+".example.com"
 	}},
-	{"certificates", 15, func(b *FleetBuilder, s *intent.InboundSpec) {
+	{"certificates", 15, func(b *FleetBuilder, s *intent.ServiceSpec) {
 		s.ExternalSupport, s.ExternalName = true, b.unique()+".example.com"
 		s.External = &intent.External{ExternalCerts: &intent.Certificates{ServiceCertificate: KeyPair().ServiceCertificate, ServicePrivateKey: KeyPair().ServicePrivateKey}}
 	}},
-	{"client certificates", 15, func(b *FleetBuilder, s *intent.InboundSpec) {
+	{"client certificates", 15, func(b *FleetBuilder, s *intent.ServiceSpec) {
 		s.ExternalSupport, s.ExternalName = true, b.unique()+".example.com"
 		s.External = &intent.External{ExternalCerts: &intent.Certificates{
 			ServiceCertificate: KeyPair().ServiceCertificate, ServicePrivateKey: KeyPair().ServicePrivateKey, CACertificate: KeyPair().ServiceCertificate,
 		}}
 	}},
-	{"credentialName", 15, func(b *FleetBuilder, s *intent.InboundSpec) {
+	{"credentialName", 15, func(b *FleetBuilder, s *intent.ServiceSpec) {
 		s.ExternalSupport, s.ExternalName = true, b.unique()+".example.com"
 		s.External = &intent.External{ExternalCerts: &intent.Certificates{CredentialName: "their-secret"}}
 	}},
-	{"pathPrefix", 20, func(b *FleetBuilder, s *intent.InboundSpec) {
+	{"pathPrefix", 20, func(b *FleetBuilder, s *intent.ServiceSpec) {
 		s.ExternalSupport, s.ExternalName = true, b.one("divided host", "www.example.com", "*.example.com")
 		s.External = &intent.External{PathPrefix: b.one("parent path", "", "/u1") + "/" + b.unique()}
 	}},
-	{"httpsRedirect", 15, func(b *FleetBuilder, s *intent.InboundSpec) {
+	{"httpsRedirect", 15, func(b *FleetBuilder, s *intent.ServiceSpec) {
 		s.ExternalSupport, s.ExternalName = true, "secure.example.com"
 		s.External = &intent.External{PathPrefix: "/" + b.unique(), HTTPSRedirect: true, ExternalCerts: &intent.Certificates{CredentialName: "their-secret"}}
 	}},
-	{"clientsOnly", 10, func(b *FleetBuilder, s *intent.InboundSpec) {
+	{"clientsOnly", 10, func(b *FleetBuilder, s *intent.ServiceSpec) {
 		s.ExternalSupport, s.ExternalName, s.External = true, b.unique()+".example.com", &intent.External{ClientsOnly: true}
 	}},
-	{"no mesh", 10, func(_ *FleetBuilder, s *intent.InboundSpec) { s.ServiceMesh = "none" }},
-	{"no mesh, UDP", 10, func(_ *FleetBuilder, s *intent.InboundSpec) { s.ServiceMesh, s.Protocol, s.Ports = "none", "UDP", nil }},
-	{"tlsType", 30, func(b *FleetBuilder, s *intent.InboundSpec) {
+	{"no mesh", 10, func(_ *FleetBuilder, s *intent.ServiceSpec) { s.ServiceMesh = "none" }},
+	{"no mesh, UDP", 10, func(_ *FleetBuilder, s *intent.ServiceSpec) { s.ServiceMesh, s.Protocol, s.Ports = "none", "UDP", nil }},
+	{"tlsType", 30, func(b *FleetBuilder, s *intent.ServiceSpec) {
 		s.Management = &intent.Management{TLSType: b.one("tls type", "MUTUAL", "SIMPLE", "NONE"), SidecarProxy: "yes"}
 	}},
-	{"sidecarProxy no", 10, func(_ *FleetBuilder, s *intent.InboundSpec) { s.Management = &intent.Management{SidecarProxy: "no"} }},
-	{"headless", 10, func(_ *FleetBuilder, s *intent.InboundSpec) { s.Headless = true }},
-	{"authorization", 40, func(b *FleetBuilder, s *intent.InboundSpec) {
+	{"sidecarProxy no", 10, func(_ *FleetBuilder, s *intent.ServiceSpec) { s.Management = &intent.Management{SidecarProxy: "no"} }},
+	{"headless", 10, func(_ *FleetBuilder, s *intent.ServiceSpec) { s.Headless = true }},
+	{"authorization", 40, func(b *FleetBuilder, s *intent.ServiceSpec) {
 		s.Authorization = b.one("authorization", "clients", "audit", "open")
 	}},
-	{"jwksUri", 15, func(_ *FleetBuilder, s *intent.InboundSpec) {
+	{"jwksUri", 15, func(_ *FleetBuilder, s *intent.ServiceSpec) {
 		s.JWT = append(s.JWT, intent.JWTRule{Issuer: "https://issuer.example", JWKSURI: "https://issuer.example/keys", Audiences: []string{"shop"}})
 	}},
-	{"jwks", 15, func(_ *FleetBuilder, s *intent.InboundSpec) {
+	{"jwks", 15, func(_ *FleetBuilder, s *intent.ServiceSpec) {
 		s.JWT = append(s.JWT, intent.JWTRule{Issuer: "inline", JWKS: jwks, ForwardOriginalToken: true})
 	}},
-	{"legacy fields", 10, func(_ *FleetBuilder, s *intent.InboundSpec) {
+	{"legacy fields", 10, func(_ *FleetBuilder, s *intent.ServiceSpec) {
 		s.Istio = &intent.LegacyIstio{
 			LoadBalancing: &routing.LoadBalancing{Type: "LEAST_CONN"}, CircuitBreaking: &routing.CircuitBreaking{MaxConnections: 7},
 			MutualTLS: "SIMPLE", SidecarProxy: "yes",
 		}
 	}},
-	{"balancing", 25, func(b *FleetBuilder, s *intent.InboundSpec) {
+	{"balancing", 25, func(b *FleetBuilder, s *intent.ServiceSpec) {
 		trafficPolicy(s).LoadBalancing = &routing.LoadBalancing{Type: b.one("balancing", "ROUND_ROBIN", "LEAST_REQUEST", "RANDOM", "PASSTHROUGH")}
 	}},
-	{"warmup", 10, func(_ *FleetBuilder, s *intent.InboundSpec) {
+	{"warmup", 10, func(_ *FleetBuilder, s *intent.ServiceSpec) {
 		trafficPolicy(s).LoadBalancing = &routing.LoadBalancing{Type: "ROUND_ROBIN", WarmupSeconds: 30}
 	}},
-	{"hash", 25, func(b *FleetBuilder, s *intent.InboundSpec) {
+	{"hash", 25, func(b *FleetBuilder, s *intent.ServiceSpec) {
 		h := &routing.ConsistentHash{MinimumRingSize: uint64(16 * b.roll("ring size", 2))}
 		switch b.one("hash", "header", "cookie", "parameter", "source") {
 		case "header":
@@ -274,7 +274,7 @@ var inboundFields = []optionalField[*intent.InboundSpec]{
 		}
 		trafficPolicy(s).LoadBalancing = &routing.LoadBalancing{ConsistentHash: h}
 	}},
-	{"circuitBreaking", 40, func(b *FleetBuilder, s *intent.InboundSpec) {
+	{"circuitBreaking", 40, func(b *FleetBuilder, s *intent.ServiceSpec) {
 		errors := b.roll("errors", 3)
 		trafficPolicy(s).CircuitBreaking = &routing.CircuitBreaking{
 			MaxConnections: b.roll("connections", 2), ConnectTimeout: b.one("connect", "", "2s"), HTTP1MaxPendingRequests: b.roll("pending", 2),
@@ -282,45 +282,45 @@ var inboundFields = []optionalField[*intent.InboundSpec]{
 			Interval: b.one("interval", "", "10s"), BaseEjectionTime: b.one("ejection", "", "1m"), MaxEjectionPercent: 50 * b.roll("percent", 3),
 		}
 	}},
-	{"keepalive", 15, func(_ *FleetBuilder, s *intent.InboundSpec) {
+	{"keepalive", 15, func(_ *FleetBuilder, s *intent.ServiceSpec) {
 		trafficPolicy(s).TCPKeepalive = &routing.TCPKeepalive{Time: "20s", Interval: "5s", Probes: 4}
 	}},
-	{"idle timeout", 15, func(b *FleetBuilder, s *intent.InboundSpec) { trafficPolicy(s).IdleTimeout = b.one("idle", "5m", "8h") }},
-	{"failover", 25, func(_ *FleetBuilder, s *intent.InboundSpec) {
+	{"idle timeout", 15, func(b *FleetBuilder, s *intent.ServiceSpec) { trafficPolicy(s).IdleTimeout = b.one("idle", "5m", "8h") }},
+	{"failover", 25, func(_ *FleetBuilder, s *intent.ServiceSpec) {
 		trafficPolicy(s).Locality = &routing.Locality{Mode: "local-first", Failover: []routing.Failover{{From: "eu", To: "us"}}}
 	}},
-	{"weights", 25, func(b *FleetBuilder, s *intent.InboundSpec) {
+	{"weights", 25, func(b *FleetBuilder, s *intent.ServiceSpec) {
 		weights := map[string]int{"edge/c0": 0}
 		weights[b.server("first")] += 70
 		weights[b.server("second")] += 30
 		trafficPolicy(s).Locality = &routing.Locality{Mode: "weighted", Weights: weights}
 	}},
-	{"no locality", 10, func(_ *FleetBuilder, s *intent.InboundSpec) {
+	{"no locality", 10, func(_ *FleetBuilder, s *intent.ServiceSpec) {
 		trafficPolicy(s).Locality = &routing.Locality{Mode: "none"}
 	}},
-	{"scope", 60, func(b *FleetBuilder, s *intent.InboundSpec) {
+	{"scope", 60, func(b *FleetBuilder, s *intent.ServiceSpec) {
 		s.Scope = intent.Scope(b.one("scope", "fleet", "cluster", "fleet", "zone", "region", "label:ring", "label:core"))
 	}},
-	{"exactPrincipals", 10, func(_ *FleetBuilder, s *intent.InboundSpec) { s.ExactPrincipals = true }},
-	{"perClusterNames", 20, func(_ *FleetBuilder, s *intent.InboundSpec) { s.PerClusterNames = true }},
+	{"exactPrincipals", 10, func(_ *FleetBuilder, s *intent.ServiceSpec) { s.ExactPrincipals = true }},
+	{"perClusterNames", 20, func(_ *FleetBuilder, s *intent.ServiceSpec) { s.PerClusterNames = true }},
 }
 
-// sameServiceFields change the spec of a second inbound of a service.
-var sameServiceFields = []optionalField[*intent.InboundSpec]{
-	{"same service, other port", 50, func(b *FleetBuilder, s *intent.InboundSpec) {
+// sameServiceFields change the spec of a second service intent of a service.
+var sameServiceFields = []optionalField[*intent.ServiceSpec]{
+	{"same service, other port", 50, func(b *FleetBuilder, s *intent.ServiceSpec) {
 		s.Port, s.Protocol, s.TargetPort, s.Ports = 90, b.protocol(), 0, nil
 	}},
-	{"same service, other exposure", 30, func(b *FleetBuilder, s *intent.InboundSpec) {
+	{"same service, other exposure", 30, func(b *FleetBuilder, s *intent.ServiceSpec) {
 		s.ExternalSupport, s.ExternalName, s.External = true, b.unique()+".example.com", nil
 	}},
-	{"same service, no exposure", 30, func(_ *FleetBuilder, s *intent.InboundSpec) { s.ExternalSupport = false }},
-	{"same service, no trafficPolicy", 30, func(_ *FleetBuilder, s *intent.InboundSpec) { s.TrafficPolicy = nil }},
-	{"same service, no jwt", 20, func(_ *FleetBuilder, s *intent.InboundSpec) { s.JWT = nil }},
-	{"same service, mutual TLS", 20, func(_ *FleetBuilder, s *intent.InboundSpec) { s.Management = nil }},
+	{"same service, no exposure", 30, func(_ *FleetBuilder, s *intent.ServiceSpec) { s.ExternalSupport = false }},
+	{"same service, no trafficPolicy", 30, func(_ *FleetBuilder, s *intent.ServiceSpec) { s.TrafficPolicy = nil }},
+	{"same service, no jwt", 20, func(_ *FleetBuilder, s *intent.ServiceSpec) { s.JWT = nil }},
+	{"same service, mutual TLS", 20, func(_ *FleetBuilder, s *intent.ServiceSpec) { s.Management = nil }},
 }
 
-// trafficPolicy returns the traffic policy of an inbound, and adds one if there is none.
-func trafficPolicy(s *intent.InboundSpec) *routing.TrafficPolicy {
+// trafficPolicy returns the traffic policy of a service, and adds one if there is none.
+func trafficPolicy(s *intent.ServiceSpec) *routing.TrafficPolicy {
 	if s.TrafficPolicy == nil {
 		s.TrafficPolicy = &routing.TrafficPolicy{}
 	}

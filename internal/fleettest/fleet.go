@@ -89,14 +89,14 @@ func GroupOps(t testing.TB, i int, spec *intent.GroupSpec) []intent.Op {
 	return []intent.Op{PutOp(t, GroupPath(i), spec), PutOp(t, GroupPath(i)+"/traffic-group-intents/tg", &intent.TrafficGroupSpec{})}
 }
 
-// InboundPath returns the path of an inbound in a group.
-func InboundPath(group, i int) intent.Path {
+// ServicePath returns the path of a service in a group.
+func ServicePath(group, i int) intent.Path {
 	return GroupPath(group) + intent.Path(fmt.Sprintf("/traffic-group-intents/tg/inbound-intents/in%d", i))
 }
 
-// InboundSpec returns an HTTP service of the app server.
-func InboundSpec(i int) *intent.InboundSpec {
-	return &intent.InboundSpec{App: "server", AppLabel: fmt.Sprint("app=server", i), ServiceName: fmt.Sprint("svc", i), Port: 8080, Protocol: "HTTP"}
+// ServiceSpec returns an HTTP service of the app server.
+func ServiceSpec(i int) *intent.ServiceSpec {
+	return &intent.ServiceSpec{App: "server", AppLabel: fmt.Sprint("app=server", i), ServiceName: fmt.Sprint("svc", i), Port: 8080, Protocol: "HTTP"}
 }
 
 // ClientSpec returns a client with a service account.
@@ -109,12 +109,12 @@ func AccessPointSpec(method string) *intent.AccessPointSpec {
 	return &intent.AccessPointSpec{Action: intent.Allow, URL: []string{"/"}, Access: []string{method}}
 }
 
-// ServiceOps returns the operations that store an inbound with a client and an access
+// ServiceOps returns the operations that store a service with a client and an access
 // point.
 func ServiceOps(t testing.TB, group, i int) []intent.Op {
-	in := InboundPath(group, i)
+	in := ServicePath(group, i)
 	return []intent.Op{
-		PutOp(t, in, InboundSpec(i)),
+		PutOp(t, in, ServiceSpec(i)),
 		PutOp(t, in+"/clients/c", ClientSpec()),
 		PutOp(t, in+"/clients/c/access-points/ap", AccessPointSpec("GET")),
 	}

@@ -44,7 +44,7 @@ func FleetSeeds() []uint64 {
 	return seeds.New(3)
 }
 
-// FleetSize says how many clusters, groups, inbounds for each group, and namespaces a
+// FleetSize says how many clusters, groups, services for each group, and namespaces a
 // fleet has.
 type FleetSize struct {
 	Clusters, Groups, PerGroup, Namespaces int
@@ -60,7 +60,7 @@ type FleetBuilder struct {
 
 	hasAmbient bool
 	number     int            // of the current cluster
-	in         *intent.Object // the group of the current inbound
+	in         *intent.Object // the group of the current service
 	names      int            // how many unique names are used
 }
 
@@ -78,10 +78,10 @@ func RandomFleet(t testing.TB, roll Dice, size FleetSize, tally *Tally) *FleetBu
 	}
 	for g := range size.Groups {
 		for i := range size.PerGroup {
-			b.inbound(g, i)
+			b.service(g, i)
 		}
 		for i := range (size.PerGroup + 1) / 2 {
-			b.outbound(g, i)
+			b.external(g, i)
 			b.istioResource(g, i)
 		}
 	}
@@ -125,13 +125,13 @@ func (b *FleetBuilder) group(g int) {
 	b.put(GroupPath(g)+"/traffic-group-intents/tg", &intent.TrafficGroupSpec{}, nil)
 }
 
-func (b *FleetBuilder) inbound(g, i int) {
-	p := InboundPath(g, i)
-	b.in = b.Store.Set().Get(GroupPath(g))
-	spec := &intent.InboundSpec{
+func (b *FleetBuilder) service(g, i int) {
+	p := ServicePath(g, i)
+	b.in = b.Store.State().Get(GroupPath(g))
+	spec := &intent.ServiceSpec{
 		App: "server", AppLabel: fmt.Sprintf("app.kubernetes.io/name=s%d", i), ServiceName: fmt.Sprintf("svc%d-%d", g, i), Port: 80, Protocol: "HTTP",
 	}
-	spec = fill(b, p, spec, inboundFields)
+	spec = fill(b, p, spec, serviceFields)
 	if !b.put(p, spec, nil) {
 		return
 	}
@@ -144,8 +144,8 @@ func (b *FleetBuilder) inbound(g, i int) {
 	}
 }
 
-// children adds clients and routing rules to an inbound.
-func (b *FleetBuilder) children(p intent.Path, spec *intent.InboundSpec) {
+// children adds clients and routing rules to a service.
+func (b *FleetBuilder) children(p intent.Path, spec *intent.ServiceSpec) {
 	for _, name := range b.some("clients", "one", "ONE", "two-"+strings.Repeat("long-", 11)+"name") {
 		client := p + "/clients/" + intent.Path(name)
 		base := &intent.ClientSpec{App: "web", AppLabel: "app=web", Namespaces: []string{}, CIDRs: []string{}}
@@ -171,10 +171,10 @@ func (b *FleetBuilder) routingRule(p intent.Path, n int, http bool) {
 	b.put(p, spec, nil)
 }
 
-func (b *FleetBuilder) outbound(g, i int) {
+func (b *FleetBuilder) external(g, i int) {
 	p := GroupPath(g) + intent.Path(fmt.Sprint("/traffic-group-intents/tg/outbound-intents/out", i))
-	spec := &intent.OutboundSpec{App: b.one("caller", "web", "job"), ExternalServiceName: b.unique() + ".example.net", Port: 443, Protocol: "TLS"}
-	b.put(p, fill(b, p, spec, outboundFields), nil)
+	spec := &intent.ExternalServiceSpec{App: b.one("caller", "web", "job"), ExternalServiceName: b.unique() + ".example.net", Port: 443, Protocol: "TLS"}
+	b.put(p, fill(b, p, spec, externalServiceFields), nil)
 }
 
 func (b *FleetBuilder) istioResource(g, i int) {
@@ -188,9 +188,9 @@ func (b *FleetBuilder) unique() string {
 	return fmt.Sprint("u", b.names)
 }
 
-// server returns a cluster, provider/cluster, on which the current inbound runs.
+// server returns a cluster, provider/cluster, on which the current service runs.
 func (b *FleetBuilder) server(label string) string {
-	on := b.Store.Set().ClustersOfApp(b.in.Path, "server")
+	on := b.Store.State().ClustersOfApp(b.in.Path, "server")
 	return on[b.roll(label, len(on))].ClusterName()
 }
 

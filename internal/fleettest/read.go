@@ -16,13 +16,13 @@ import (
 
 // ReadFleet applies the documents of a file in their order. Each is a transaction of its
 // own, one second after the previous one.
-func ReadFleet(t testing.TB, file string) *state.Set {
+func ReadFleet(t testing.TB, file string) *state.State {
 	t.Helper()
 	data, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
 	}
-	set := state.NewSet()
+	st := state.New()
 	for i, doc := range bytes.Split(data, []byte("\n---\n")) {
 		var object struct {
 			Anchor   string          `json:"anchor"`
@@ -34,7 +34,7 @@ func ReadFleet(t testing.TB, file string) *state.Set {
 			t.Fatalf("document %d of %s: %v", i, file, err)
 		}
 		if object.Deleted {
-			set = MustTransact(t, set, time.Time{}, RemoveOp(intent.Path(object.Anchor)))
+			st = MustTransact(t, st, time.Time{}, RemoveOp(intent.Path(object.Anchor)))
 			continue
 		}
 		body, err := json.Marshal(map[string]json.RawMessage{
@@ -43,9 +43,9 @@ func ReadFleet(t testing.TB, file string) *state.Set {
 		if err != nil {
 			t.Fatal(err)
 		}
-		set = PutJSON(t, set, i, object.Anchor, body)
+		st = PutJSON(t, st, i, object.Anchor, body)
 	}
-	return set
+	return st
 }
 
 // orEmpty returns an empty JSON object for a missing one.
@@ -57,7 +57,7 @@ func orEmpty(raw json.RawMessage) json.RawMessage {
 }
 
 // PutJSON stores one object. i is the time of the write in seconds.
-func PutJSON(t testing.TB, set *state.Set, i int, anchor string, body []byte) *state.Set {
+func PutJSON(t testing.TB, st *state.State, i int, anchor string, body []byte) *state.State {
 	t.Helper()
 	path, _, err := intent.ParsePath(anchor)
 	if err != nil {
@@ -72,13 +72,13 @@ func PutJSON(t testing.TB, set *state.Set, i int, anchor string, body []byte) *s
 	if err := o.Validate(); err != nil {
 		t.Fatal(err)
 	}
-	return MustTransact(t, set, time.Date(2026, 1, 1, 0, 0, i, 0, time.UTC), intent.Op{Method: intent.Put, Path: path, Object: o})
+	return MustTransact(t, st, time.Date(2026, 1, 1, 0, 0, i, 0, time.UTC), intent.Op{Method: intent.Put, Path: path, Object: o})
 }
 
-// MustTransact returns the Set after a transaction that must be accepted.
-func MustTransact(t testing.TB, set *state.Set, at time.Time, ops ...intent.Op) *state.Set {
+// MustTransact returns the State after a transaction that must be accepted.
+func MustTransact(t testing.TB, st *state.State, at time.Time, ops ...intent.Op) *state.State {
 	t.Helper()
-	next, _, err := rules.Apply(set, rules.Command{Kind: rules.Transact, At: at, Ops: ops})
+	next, _, err := rules.Apply(st, rules.Command{Kind: rules.Transact, At: at, Ops: ops})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -43,15 +43,15 @@ func ShopPath(i int) intent.Path { return intent.ClusterPath("edge", fmt.Sprint(
 // DataCenterPath returns the path of a data center, dc-0 or dc-1.
 func DataCenterPath(i int) intent.Path { return intent.ClusterPath("edge", fmt.Sprint("dc-", i)) }
 
-// ChainInbound returns the path of the inbound of an app, such as local-3 or central-0. Its clients have
+// ChainService returns the path of the service of an app, such as local-3 or central-0. Its clients have
 // the names of their apps, too.
-func ChainInbound(app string) intent.Path {
+func ChainService(app string) intent.Path {
 	return ChainGroup + "/traffic-group-intents/web/inbound-intents/" + intent.Path(app)
 }
 
-// ChainInboundSpec returns the spec of a [ChainInbound].
-func ChainInboundSpec(app string) *intent.InboundSpec {
-	return &intent.InboundSpec{App: app, AppLabel: "app=" + app, ServiceName: app, Port: 8080, Protocol: "HTTP"}
+// ChainServiceSpec returns the spec of a [ChainService].
+func ChainServiceSpec(app string) *intent.ServiceSpec {
+	return &intent.ServiceSpec{App: app, AppLabel: "app=" + app, ServiceName: app, Port: 8080, Protocol: "HTTP"}
 }
 
 // Ops returns the operations that store the chain: first the clusters, then the intents. They may be more
@@ -72,10 +72,10 @@ func (c Chain) Ops(t testing.TB) []intent.Op {
 	var services []intent.Op
 	add := func(app, tier string, clients ...string) {
 		group.Placements = append(group.Placements, intent.Placement{App: app, Selector: &intent.Selector{MatchLabels: map[string]string{"tier": tier}}})
-		services = append(services, PutOp(t, ChainInbound(app), ChainInboundSpec(app)))
+		services = append(services, PutOp(t, ChainService(app), ChainServiceSpec(app)))
 		for _, client := range clients {
 			spec := &intent.ClientSpec{App: client, AppLabel: "app=" + client, ServiceAccount: client, Namespaces: []string{}, CIDRs: []string{}}
-			services = append(services, PutOp(t, ChainInbound(app)+"/clients/"+intent.Path(client), spec))
+			services = append(services, PutOp(t, ChainService(app)+"/clients/"+intent.Path(client), spec))
 		}
 	}
 	for i := range LocalServices {

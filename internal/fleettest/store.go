@@ -15,12 +15,12 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// MemoryStore is a store without a log. It applies commands to a Set.
+// MemoryStore is a store without a log. It applies commands to a State.
 type MemoryStore struct {
 	*state.Writer
 
 	mu      sync.Mutex
-	set     *state.Set
+	state   *state.State
 	log     []state.Transaction
 	base    intent.Revision // the revision before the first transaction in log
 	changed chan struct{}
@@ -32,21 +32,21 @@ var created atomic.Int64
 
 // NewMemoryStore returns an empty store that is ready.
 func NewMemoryStore() *MemoryStore {
-	set, _, err := state.NewSet().Apply(&state.Outcome{StoreID: fmt.Sprint("store-", created.Add(1))}, Epoch)
+	st, _, err := state.New().Apply(&state.Outcome{StoreID: fmt.Sprint("store-", created.Add(1))}, Epoch)
 	if err != nil {
-		panic(err) // can't happen: a new Set has no id yet
+		panic(err) // can't happen: a new State has no id yet
 	}
-	m := &MemoryStore{set: set, changed: make(chan struct{}), Ready: make(chan struct{})}
+	m := &MemoryStore{state: st, changed: make(chan struct{}), Ready: make(chan struct{})}
 	m.Writer = state.NewWriter(m)
 	close(m.Ready)
 	return m
 }
 
-// Set returns the current Set.
-func (m *MemoryStore) Set() *state.Set {
+// State returns the current State.
+func (m *MemoryStore) State() *state.State {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return m.set
+	return m.state
 }
 
 // Changed returns a channel that is closed at the next change.
@@ -71,11 +71,11 @@ func (m *MemoryStore) Since(r intent.Revision) ([]state.Transaction, bool) {
 	return nil, true
 }
 
-// Forget forgets all transactions, so that readers have to look at the whole Set.
+// Forget forgets all transactions, so that readers have to look at the whole State.
 func (m *MemoryStore) Forget() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.log, m.base = nil, m.set.Revision()
+	m.log, m.base = nil, m.state.Revision()
 }
 
 // WaitReady waits until Ready is closed.
@@ -106,11 +106,11 @@ func (m *MemoryStore) Barrier(context.Context) error { return nil }
 func (m *MemoryStore) Propose(_ context.Context, o *state.Outcome) (state.Result, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	next, result, err := m.set.Apply(o, o.At)
-	if err != nil || next == m.set {
+	next, result, err := m.state.Apply(o, o.At)
+	if err != nil || next == m.state {
 		return result, err
 	}
-	m.set = next
+	m.state = next
 	m.log = append(m.log, state.Transaction{Revision: next.Revision(), Changes: result.Changes})
 	close(m.changed)
 	m.changed = make(chan struct{})
@@ -125,22 +125,22 @@ func (m *MemoryStore) MustApply(t testing.TB, ops ...intent.Op) {
 	}
 }
 
-// MustChange is like MustApply, and returns the Sets before and after the transaction, and its changes.
-func (m *MemoryStore) MustChange(t testing.TB, ops ...intent.Op) (old, next *state.Set, changes []state.Change) {
+// MustChange is like MustApply, and returns the States before and after the transaction, and its changes.
+func (m *MemoryStore) MustChange(t testing.TB, ops ...intent.Op) (old, next *state.State, changes []state.Change) {
 	t.Helper()
-	old = m.Set()
+	old = m.State()
 	m.MustApply(t, ops...)
 	if transactions, _ := m.Since(old.Revision()); len(transactions) > 0 {
 		changes = transactions[0].Changes
 	}
-	return old, m.Set(), changes
+	return old, m.State(), changes
 }
 
 // Epoch is when all objects of a fleet are created.
 var Epoch = time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 
-// Restore restores a backup, which is an earlier Set of this store or of another one.
-func (m *MemoryStore) Restore(t testing.TB, backup *state.Set) {
+// Restore restores a backup, which is an earlier State of this store or of another one.
+func (m *MemoryStore) Restore(t testing.TB, backup *state.State) {
 	t.Helper()
 	if err := m.Run(rules.Command{Kind: rules.Restore, At: Epoch, Backup: backup}); err != nil {
 		t.Fatal(err)
@@ -150,27 +150,27 @@ func (m *MemoryStore) Restore(t testing.TB, backup *state.Set) {
 // Copy returns a store with the same content and timeline, like a member that receives no more writes.
 func (m *MemoryStore) Copy() *MemoryStore {
 	next := NewMemoryStore()
-	next.set = m.Set()
-	next.base = next.set.Revision()
+	next.state = m.State()
+	next.base = next.state.Revision()
 	return next
 }
 
 // Recovered returns the store that a recovery makes of a copy of this one.
 func (m *MemoryStore) Recovered() *MemoryStore {
 	next := NewMemoryStore()
-	next.set = m.Set().WithNewStoreID(fmt.Sprintf("%.16x", sha256.Sum256([]byte(next.set.StoreID())))) // as long as a real one
-	next.base = next.set.Revision()
+	next.state = m.State().WithNewStoreID(fmt.Sprintf("%.16x", sha256.Sum256([]byte(next.state.StoreID())))) // as long as a real one
+	next.base = next.state.Revision()
 	return next
 }
 
 // A LaggingLog is a member that has missed some writes. It catches up at its first proposal or barrier.
 type LaggingLog struct {
 	state.Log
-	Stale *state.Set // nil once it has caught up
+	Stale *state.State // nil once it has caught up
 }
 
-// Set implements [state.Log].
-func (l *LaggingLog) Set() *state.Set { return cmp.Or(l.Stale, l.Log.Set()) }
+// State implements [state.Log].
+func (l *LaggingLog) State() *state.State { return cmp.Or(l.Stale, l.Log.State()) }
 
 // Barrier implements [state.Log].
 func (l *LaggingLog) Barrier(ctx context.Context) error {

@@ -20,7 +20,7 @@ type Tally struct {
 // row counts the intents of one kind, or the uses of one field.
 type row struct {
 	accepted, refused int
-	lastRefusal       error
+	lastRejection     error
 }
 
 // NewTally returns an empty Tally.
@@ -36,7 +36,7 @@ func (t *Tally) row(kind, field string) *row {
 
 func (r *row) refuse(err error) {
 	r.refused++
-	r.lastRefusal = err
+	r.lastRejection = err
 }
 
 // Check reports each kind and field that was never accepted, and each field that was never
@@ -47,7 +47,7 @@ func (t *Tally) Check(tb testing.TB) {
 	for key, r := range t.rows {
 		lines = append(lines, fmt.Sprintf("%-22s %-28s %5d accepted %5d refused", key[0], key[1], r.accepted, r.refused))
 		if r.accepted == 0 {
-			tb.Errorf("%s %s was never accepted, for example because %v", key[0], key[1], r.lastRefusal)
+			tb.Errorf("%s %s was never accepted, for example because %v", key[0], key[1], r.lastRejection)
 		}
 	}
 	slices.Sort(lines)

@@ -92,7 +92,7 @@ func newReporter(t *testing.T, stopTimeout time.Duration, c lifecycle.Credential
 // it stops, over HTTP and gRPC. It refuses the first attempt, so the node sends the same
 // event again.
 func TestReports(t *testing.T) {
-	authority := accesstest.NewAuthority(t)
+	authority := accesstest.NewCA(t)
 	token := testfile.Temp(t, "secret\n")
 
 	byHTTP := newReceived()

@@ -9,7 +9,7 @@ import (
 
 // Access follows from the stored objects alone. Two limits are implied by other objects: ALLOW
 // access points limit their client, and the CIDRs of clients limit the callers outside the mesh. A
-// transaction that removes the last such object writes the limit into the client or the inbound, so
+// transaction that removes the last such object writes the limit into the client or the service, so
 // that a revocation admits nobody.
 
 // writeLimits writes the limits that the operations have left without an implying object, and
@@ -28,13 +28,13 @@ func (tx *txn) writeLimits(ops []intent.Op) (written []intent.Path) {
 			spec.Access = intent.AccessListed
 			write(client, &spec)
 		}
-		for _, inbound := range tx.inboundsWithoutLimit(c) {
-			spec, external := *inbound.Spec.(*intent.InboundSpec), intent.External{}
+		for _, service := range tx.servicesWithoutLimit(c) {
+			spec, external := *service.Spec.(*intent.ServiceSpec), intent.External{}
 			if spec.External != nil {
 				external = *spec.External
 			}
 			external.ClientsOnly, spec.External = true, &external
-			write(inbound, &spec)
+			write(service, &spec)
 		}
 	}
 	return written
@@ -53,26 +53,26 @@ func (tx *txn) clientWithoutLimit(c state.Change) *intent.Object {
 	return client
 }
 
-// inboundsWithoutLimit returns the inbounds of an exposed service whose callers outside the mesh were
-// limited to CIDRs before a change of a client or an inbound, and no longer are.
-func (tx *txn) inboundsWithoutLimit(c state.Change) []*intent.Object {
+// servicesWithoutLimit returns the service intents of an exposed service whose callers outside the mesh were
+// limited to CIDRs before a change of a client or a service intent, and no longer are.
+func (tx *txn) servicesWithoutLimit(c state.Change) []*intent.Object {
 	if c.Old == nil {
 		return nil
 	}
-	if client, ok := c.Old.Spec.(*intent.ClientSpec); c.Path.Kind() != intent.KindInbound && (!ok || len(client.CIDRs) == 0) {
+	if client, ok := c.Old.Spec.(*intent.ClientSpec); c.Path.Kind() != intent.KindService && (!ok || len(client.CIDRs) == 0) {
 		return nil
 	}
-	was, is := tx.base.Get(c.Path.Inbound()), tx.next.Get(c.Path.Inbound())
-	isExposed := func(o *intent.Object) bool { return o.Spec.(*intent.InboundSpec).ExternalSupport }
-	if !tx.base.ListsAddresses(was) || !slices.ContainsFunc(tx.base.InboundsOfService(was), isExposed) {
+	was, is := tx.base.Get(c.Path.Service()), tx.next.Get(c.Path.Service())
+	isExposed := func(o *intent.Object) bool { return o.Spec.(*intent.ServiceSpec).ExternalSupport }
+	if !tx.base.ListsAddresses(was) || !slices.ContainsFunc(tx.base.IntentsOfService(was), isExposed) {
 		return nil
 	}
 	var heirs []*intent.Object
 	if is != nil {
 		heirs = append(heirs, is)
 	}
-	if is == nil || !intent.IsSameService(was, is) { // the inbounds that expose its ports take over
-		for _, other := range tx.next.InboundsOfService(was) {
+	if is == nil || !intent.IsSameService(was, is) { // the services that expose its ports take over
+		for _, other := range tx.next.IntentsOfService(was) {
 			if other != was && isExposed(other) && intent.HaveCommonPort(was, other) {
 				heirs = append(heirs, other)
 			}
@@ -83,7 +83,7 @@ func (tx *txn) inboundsWithoutLimit(c state.Change) []*intent.Object {
 
 // limitedBy returns the objects into which some operations would write a limit. An operation that
 // writes such an object as it is stored therefore has an effect, and can't be left out.
-func limitedBy(s *state.Set, ops []intent.Op) []intent.Path {
+func limitedBy(s *state.State, ops []intent.Op) []intent.Path {
 	tx := begin(s, s.Time())
 	for _, op := range ops {
 		if _, _, err := tx.applyOp(op); err != nil {

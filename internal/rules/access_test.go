@@ -11,15 +11,15 @@ import (
 // TestListedAccess removes a client's last ALLOW access point in each kind of transaction. The client
 // gets the access listed unless the transaction has its document.
 func TestListedAccess(t *testing.T) {
-	const inbound = "G/web/T/t/I/cart"
-	client := putOp(lengthen(inbound+"/K/front"), &intent.ClientSpec{App: "front", AppLabel: "app=front"}, nil)
+	const service = "G/web/T/t/I/cart"
+	client := putOp(lengthen(service+"/K/front"), &intent.ClientSpec{App: "front", AppLabel: "app=front"}, nil)
 	allow := func(name string) intent.Op {
-		return putOp(lengthen(inbound+"/K/front/A/"+name), &intent.AccessPointSpec{Action: intent.Allow, URL: []string{"/" + name}}, nil)
+		return putOp(lengthen(service+"/K/front/A/"+name), &intent.AccessPointSpec{Action: intent.Allow, URL: []string{"/" + name}}, nil)
 	}
-	unlimited := mustApply(t, state.NewSet(), transaction(
+	unlimited := mustApply(t, state.New(), transaction(
 		putOp(lengthen("G/web"), &intent.GroupSpec{Namespace: "shop"}, nil),
 		putOp(lengthen("G/web/T/t"), &intent.TrafficGroupSpec{}, nil),
-		putOp(lengthen(inbound), &intent.InboundSpec{App: "cart", AppLabel: "app=cart", ServiceName: "cart", Port: 80, Protocol: "HTTP"}, nil),
+		putOp(lengthen(service), &intent.ServiceSpec{App: "cart", AppLabel: "app=cart", ServiceName: "cart", Port: 80, Protocol: "HTTP"}, nil),
 		client,
 	))
 	limited := mustApply(t, unlimited, transaction(allow("read")))
@@ -37,9 +37,9 @@ func TestListedAccess(t *testing.T) {
 			rollout := transaction(c.ops...)
 			rollout.Rollout = &RolloutPlan{Steps: []waves.Step{{Clusters: []string{"acme/a"}}}}
 			started := mustApply(t, limited, rollout)
-			for how, set := range map[string]*state.Set{"at once": mustApply(t, limited, transaction(c.ops...)), "in a rollout": started.WithRollout(started.ActiveRollouts()[0])} {
-				if got := set.Get(client.Path).Spec.(*intent.ClientSpec).Access; got != c.want || set.Get(remove.Path) != nil {
-					t.Errorf("%s, the client has the access %q, want %q; the access point is %v", how, got, c.want, set.Get(remove.Path))
+			for how, st := range map[string]*state.State{"at once": mustApply(t, limited, transaction(c.ops...)), "in a rollout": started.WithRollout(started.ActiveRollouts()[0])} {
+				if got := st.Get(client.Path).Spec.(*intent.ClientSpec).Access; got != c.want || st.Get(remove.Path) != nil {
+					t.Errorf("%s, the client has the access %q, want %q; the access point is %v", how, got, c.want, st.Get(remove.Path))
 				}
 			}
 		})

@@ -12,7 +12,7 @@ import (
 const maxAcknowledgmentText = 200
 
 // decideAcknowledgments sanitizes the reports of clusters. The outcome reads nothing, so it is never stale.
-func decideAcknowledgments(set *state.Set, c Command) (*Decision, error) {
+func decideAcknowledgments(st *state.State, c Command) (*Decision, error) {
 	outcome := &state.Outcome{At: state.NormalizeTime(c.At)}
 	for i, update := range c.Acknowledgments {
 		update, isValid := sanitizeStatus(update)
@@ -24,7 +24,7 @@ func decideAcknowledgments(set *state.Set, c Command) (*Decision, error) {
 			outcome.Statuses = append(outcome.Statuses, update)
 		}
 	}
-	return &Decision{Outcome: outcome, Next: set}, nil
+	return &Decision{Outcome: outcome, Next: st}, nil
 }
 
 // sanitizeStatus returns a copy of an update in the form that the store keeps.

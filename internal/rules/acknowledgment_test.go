@@ -34,7 +34,7 @@ func TestStatusUpdates(t *testing.T) {
 	} {
 		cluster := intent.ClusterPath("acme", "a")
 		test.stored.Cluster, test.update.Cluster, test.want.Cluster = cluster, cluster, cluster
-		old := mustApply(t, state.NewSet(), Command{Kind: Transact, Ops: []intent.Op{putOp(cluster, &intent.ClusterSpec{}, nil)}})
+		old := mustApply(t, state.New(), Command{Kind: Transact, Ops: []intent.Op{putOp(cluster, &intent.ClusterSpec{}, nil)}})
 		old = mustApply(t, old, Command{Kind: Acknowledge, Acknowledgments: []status{test.stored}})
 		next := mustApply(t, old, Command{Kind: Acknowledge, Acknowledgments: []status{test.update}})
 		next.WithNewStoreID("next") // must forget the versions only in its result

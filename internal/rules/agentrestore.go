@@ -13,7 +13,7 @@ import (
 
 // mergeAgents returns an object of a backup as it is restored over the store's own, which may be
 // nil. The agents of both stay valid, and so do the revocations of both.
-func (tx *txn) mergeAgents(backup *state.Set, o, own *intent.Object) *intent.Object {
+func (tx *txn) mergeAgents(backup *state.State, o, own *intent.Object) *intent.Object {
 	merged := *o
 	switch spec := o.Spec.(type) {
 	case *intent.ClusterSpec:
@@ -31,10 +31,10 @@ func (tx *txn) mergeAgents(backup *state.Set, o, own *intent.Object) *intent.Obj
 			agent.CertificatesValidFrom = spec.CertificatesValidFrom
 		}
 		merged.Spec = &agent
-	case *intent.AgentAuthoritySpec:
+	case *intent.AgentCASpec:
 		if own != nil {
 			merged = *own
-			merged.Spec = mergeAuthorities(own.Spec.(*intent.AgentAuthoritySpec), spec, tx.next.RetiredAuthorities())
+			merged.Spec = mergeCAs(own.Spec.(*intent.AgentCASpec), spec, tx.next.RetiredCAs())
 		}
 	default:
 		return o
@@ -42,9 +42,9 @@ func (tx *txn) mergeAgents(backup *state.Set, o, own *intent.Object) *intent.Obj
 	return &merged
 }
 
-// mergeAuthorities returns an authority with the certificates of a store and of a backup, except
+// mergeCAs returns a CA with the certificates of a store and of a backup, except
 // retired ones. A key that is new to the store signs from now on: most agents know only that one.
-func mergeAuthorities(own, backup *intent.AgentAuthoritySpec, retired []string) *intent.AgentAuthoritySpec {
+func mergeCAs(own, backup *intent.AgentCASpec, retired []string) *intent.AgentCASpec {
 	isRetired := func(c certificate) bool { return slices.Contains(retired, c.hash) }
 	first, second := splitCertificates(own), splitCertificates(backup)
 	if len(first) == 0 || len(second) == 0 {
@@ -74,8 +74,8 @@ func mergeAuthorities(own, backup *intent.AgentAuthoritySpec, retired []string) 
 	return merged.WithKeysOf(own) // without those of retired certificates
 }
 
-// joinKeys returns the private keys of two authorities, each once. The first one signs.
-func joinKeys(first, second *intent.AgentAuthoritySpec) (keys string) {
+// joinKeys returns the private keys of two CAs, each once. The first one signs.
+func joinKeys(first, second *intent.AgentCASpec) (keys string) {
 	for block, rest := pem.Decode([]byte(first.PrivateKey + "\n" + second.PrivateKey)); block != nil; block, rest = pem.Decode(rest) {
 		if key := string(pem.EncodeToMemory(block)); !strings.Contains(keys, key) {
 			keys += key
@@ -84,21 +84,21 @@ func joinKeys(first, second *intent.AgentAuthoritySpec) (keys string) {
 	return keys
 }
 
-// maxRetiredAuthorities bounds the removed certificates that a store remembers.
-const maxRetiredAuthorities = 100
+// maxRetiredCAs bounds the removed certificates that a store remembers.
+const maxRetiredCAs = 100
 
-// retireAuthorities remembers the certificates that a write removes from the agent authority, so
+// retireCAs remembers the certificates that a write removes from the agent CA, so
 // that no restore brings them back. Their keys may have been stolen.
-func (tx *txn) retireAuthorities(old, next *intent.Object) {
+func (tx *txn) retireCAs(old, next *intent.Object) {
 	if old == nil {
 		return
 	}
 	var removed []string
-	for _, c := range splitCertificates(old.Spec.(*intent.AgentAuthoritySpec)) {
+	for _, c := range splitCertificates(old.Spec.(*intent.AgentCASpec)) {
 		removed = append(removed, c.hash)
 	}
-	current := splitCertificates(next.Spec.(*intent.AgentAuthoritySpec))
-	tx.SetRetiredAuthorities(slices.DeleteFunc(mergeRetired(removed, tx.next.RetiredAuthorities()), func(hash string) bool {
+	current := splitCertificates(next.Spec.(*intent.AgentCASpec))
+	tx.SetRetiredCAs(slices.DeleteFunc(mergeRetired(removed, tx.next.RetiredCAs()), func(hash string) bool {
 		return slices.ContainsFunc(current, func(c certificate) bool { return c.hash == hash })
 	}))
 }
@@ -106,20 +106,20 @@ func (tx *txn) retireAuthorities(old, next *intent.Object) {
 // mergeRetired returns a new list with the hashes of two others, within the limit.
 func mergeRetired(newer, older []string) (all []string) {
 	for _, hash := range slices.Concat(newer, older) {
-		if len(all) < maxRetiredAuthorities && !slices.Contains(all, hash) {
+		if len(all) < maxRetiredCAs && !slices.Contains(all, hash) {
 			all = append(all, hash)
 		}
 	}
 	return all
 }
 
-// certificate is one certificate of an agent authority.
+// certificate is one certificate of an agent CA.
 type certificate struct {
 	text string // PEM
 	hash string // SHA-256
 }
 
-func splitCertificates(spec *intent.AgentAuthoritySpec) (all []certificate) {
+func splitCertificates(spec *intent.AgentCASpec) (all []certificate) {
 	for block, rest := pem.Decode([]byte(spec.Certificate)); block != nil; block, rest = pem.Decode(rest) {
 		if block.Type == "CERTIFICATE" {
 			sum := sha256.Sum256(block.Bytes)
@@ -129,10 +129,10 @@ func splitCertificates(spec *intent.AgentAuthoritySpec) (all []certificate) {
 	return all
 }
 
-// keepAuthorityKeys lets a new agent authority inherit the keys of the earlier certificates that
+// keepCAKeys lets a new agent CA inherit the keys of the earlier certificates that
 // it still lists.
-func keepAuthorityKeys(o, old *intent.Object) {
-	if spec, ok := o.Spec.(*intent.AgentAuthoritySpec); ok && old != nil {
-		o.Spec = spec.WithKeysOf(old.Spec.(*intent.AgentAuthoritySpec))
+func keepCAKeys(o, old *intent.Object) {
+	if spec, ok := o.Spec.(*intent.AgentCASpec); ok && old != nil {
+		o.Spec = spec.WithKeysOf(old.Spec.(*intent.AgentCASpec))
 	}
 }

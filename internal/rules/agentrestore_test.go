@@ -11,14 +11,14 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// withAuthority returns s with an agent authority. Each letter is a certificate, and the first one has the key.
-func withAuthority(t *testing.T, s *state.Set, letters string) *state.Set {
+// withCA returns s with an agent CA. Each letter is a certificate, and the first one has the key.
+func withCA(t *testing.T, s *state.State, letters string) *state.State {
 	t.Helper()
-	spec := &intent.AgentAuthoritySpec{PrivateKey: string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: []byte(letters[:1])}))}
+	spec := &intent.AgentCASpec{PrivateKey: string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: []byte(letters[:1])}))}
 	for _, letter := range []byte(letters) {
 		spec.Certificate += string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: []byte{letter}}))
 	}
-	o := &intent.Object{Path: intent.AgentAuthorityPath, Metadata: intent.Metadata{Name: intent.AgentAuthorityPath.Name()}, Spec: spec}
+	o := &intent.Object{Path: intent.AgentCAPath, Metadata: intent.Metadata{Name: intent.AgentCAPath.Name()}, Spec: spec}
 	return mustApply(t, s, Command{Kind: Transact, Ops: []intent.Op{{Method: intent.Put, Path: o.Path, Object: o}}})
 }
 
@@ -29,13 +29,13 @@ func lettersOf(text string) (letters string) {
 	return letters
 }
 
-func mustRestore(t *testing.T, s, backup *state.Set) *state.Set {
+func mustRestore(t *testing.T, s, backup *state.State) *state.State {
 	t.Helper()
 	return mustApply(t, s, restoreOf(t, backup))
 }
 
-// TestRestoreAuthorities gives a store and a backup several versions of the agent authority each.
-func TestRestoreAuthorities(t *testing.T) {
+// TestRestoreCAs gives a store and a backup several versions of the agent CA each.
+func TestRestoreCAs(t *testing.T) {
 	for name, test := range map[string]struct{ store, backup, want string }{
 		"a token in a new store":        {"n", "a", "certificates an, keys an"},
 		"the same":                      {"a", "a", "certificates a, keys a"},
@@ -46,14 +46,14 @@ func TestRestoreAuthorities(t *testing.T) {
 		"each has removed the other":    {"a b", "b a", "certificates b, keys b"},
 		"the store has returned to one": {"a b ab", "a", "certificates ab, keys a"},
 	} {
-		build := func(id, versions string) *state.Set {
+		build := func(id, versions string) *state.State {
 			s := newStore(id)
 			for letters := range strings.FieldsSeq(versions) {
-				s = withAuthority(t, s, letters)
+				s = withCA(t, s, letters)
 			}
 			return restore(t, s) // through its records
 		}
-		spec := mustRestore(t, build("store", test.store), build("backup", test.backup)).Get(intent.AgentAuthorityPath).Spec.(*intent.AgentAuthoritySpec)
+		spec := mustRestore(t, build("store", test.store), build("backup", test.backup)).Get(intent.AgentCAPath).Spec.(*intent.AgentCASpec)
 		if got := fmt.Sprintf("certificates %s, keys %s", lettersOf(spec.Certificate), lettersOf(spec.PrivateKey)); got != test.want {
 			t.Errorf("%s: %s, want %s", name, got, test.want)
 		}
@@ -64,23 +64,23 @@ func TestRestoreAuthorities(t *testing.T) {
 func TestRestoreRevocations(t *testing.T) {
 	cluster := intent.ClusterPath("acme", "a")
 	hour := func(n int) time.Time { return time.Date(2026, 1, 1, n, 0, 0, 0, time.UTC) }
-	register := func(s *state.Set, n int) *state.Set {
+	register := func(s *state.State, n int) *state.State {
 		if s.Get(cluster) != nil {
 			s = mustApply(t, s, Command{Kind: Transact, Ops: []intent.Op{{Method: intent.Delete, Path: cluster}}})
 		}
 		return mustApply(t, s, Command{Kind: Transact, At: hour(n), Ops: []intent.Op{putOp(cluster, &intent.ClusterSpec{}, nil)}})
 	}
-	revoke := func(s *state.Set, n int) *state.Set {
+	revoke := func(s *state.State, n int) *state.State {
 		return mustApply(t, s, Command{Kind: Transact, Ops: []intent.Op{s.PutAgent(cluster, intent.AgentSpec{CertificatesValidFrom: hour(n)})}})
 	}
-	remove := func(s *state.Set) *state.Set {
+	remove := func(s *state.State) *state.State {
 		return restore(t, mustApply(t, s, Command{Kind: Transact, Ops: []intent.Op{{Method: intent.Delete, Path: cluster}}}))
 	}
 	old, other := newStore("old"), newStore("other")
 	old = register(old, 1)
 	changed := mustApply(t, register(old, 5), Command{Kind: Transact, Ops: []intent.Op{putOp(cluster, &intent.ClusterSpec{Network: "n"}, nil)}})
 	for name, test := range map[string]struct {
-		store, backup *state.Set
+		store, backup *state.State
 		want          int
 	}{
 		"registered in a new store":      {register(other, 5), old, 1},
@@ -105,10 +105,10 @@ func TestExportRevivesNoAgent(t *testing.T) {
 	cluster := intent.ClusterPath("acme", "a")
 	hour := func(n int) time.Time { return time.Date(2026, 1, 1, n, 0, 0, 0, time.UTC) }
 	op := putOp(cluster, &intent.ClusterSpec{}, nil)
-	s := mustApply(t, state.NewSet(), Command{Kind: Transact, At: hour(1), Ops: []intent.Op{op}})
+	s := mustApply(t, state.New(), Command{Kind: Transact, At: hour(1), Ops: []intent.Op{op}})
 	op.State = s.StateOf(s.Get(cluster))
 	deleted := mustApply(t, s, Command{Kind: Transact, At: hour(2), Ops: []intent.Op{{Method: intent.Delete, Path: cluster}}})
-	for want, s := range map[int]*state.Set{3: deleted, 1: state.NewSet()} {
+	for want, s := range map[int]*state.State{3: deleted, 1: state.New()} {
 		if got := mustApply(t, s, Command{Kind: Transact, At: hour(3), Ops: []intent.Op{op}}).AgentCertificatesValidFrom(cluster); !got.Equal(hour(want)) {
 			t.Errorf("valid from %s, want %s", got, hour(want))
 		}
@@ -118,9 +118,9 @@ func TestExportRevivesNoAgent(t *testing.T) {
 // TestLostAcknowledgments checks that neither a backup nor a recovered store vouches for a cluster's versions.
 func TestLostAcknowledgments(t *testing.T) {
 	cluster := intent.ClusterPath("acme", "a")
-	s := mustApply(t, state.NewSet(), Command{Kind: Transact, Ops: []intent.Op{putOp(cluster, &intent.ClusterSpec{}, nil)}})
+	s := mustApply(t, state.New(), Command{Kind: Transact, Ops: []intent.Op{putOp(cluster, &intent.ClusterSpec{}, nil)}})
 	s = mustApply(t, s, Command{Kind: Acknowledge, Acknowledgments: []intent.ClusterStatus{{Cluster: cluster, Types: map[string]intent.Acknowledgment{"t": {Version: "v", Revision: 1}}}}})
-	for name, next := range map[string]*state.Set{"restored": mustRestore(t, state.NewSet(), s), "recovered": s.WithNewStoreID("next")} {
+	for name, next := range map[string]*state.State{"restored": mustRestore(t, state.New(), s), "recovered": s.WithNewStoreID("next")} {
 		if got, ok := next.ClusterStatus(cluster).Types["t"]; !ok || got.Version != "" || got.Revision != 0 {
 			t.Errorf("%s: %+v", name, got)
 		}

@@ -43,7 +43,7 @@ import (
 func TestApply(t *testing.T) {
 	eachFile(t, "testdata/apply/*.txt", func(t *testing.T, file string) {
 		data := testfile.Read(t, file)
-		s := &scenario{t: t, set: state.NewSet(), at: time.Date(2026, 1, 1, 10, 0, 0, 0, time.UTC)}
+		s := &scenario{t: t, state: state.New(), at: time.Date(2026, 1, 1, 10, 0, 0, 0, time.UTC)}
 		var out strings.Builder
 		for line := range strings.Lines(data) {
 			if strings.HasPrefix(line, "\t") {
@@ -57,17 +57,17 @@ func TestApply(t *testing.T) {
 }
 
 type scenario struct {
-	t   *testing.T
-	set *state.Set
-	at  time.Time
-	by  string
+	t     *testing.T
+	state *state.State
+	at    time.Time
+	by    string
 
 	authorization *state.Authorization // of all writes
 
 	on  *intent.Lease // that writes rely on
 	Txn *Command      // being read
 
-	backup *state.Set
+	backup *state.State
 }
 
 // line runs one line and returns its result.
@@ -78,8 +78,8 @@ func (s *scenario) line(line string) string {
 	case "", "#":
 		return ""
 	case "TRY":
-		before := s.set
-		defer func() { s.set = before }()
+		before := s.state
+		defer func() { s.state = before }()
 		return s.line(rest) + s.lostConflicts()
 	case "AT":
 		at, err := time.Parse("15:04:05", rest)
@@ -115,9 +115,9 @@ func (s *scenario) line(line string) string {
 		}
 		return s.apply(Command{Kind: Transact, ID: id, Ops: []intent.Op{op}})
 	case "ACCEPT":
-		return s.apply(Command{Kind: Transact, Ops: []intent.Op{s.set.Accept(lengthen(rest), s.at)}})
+		return s.apply(Command{Kind: Transact, Ops: []intent.Op{s.state.Accept(lengthen(rest), s.at)}})
 	case "CONFIGURE":
-		settings := s.set.Settings()
+		settings := s.state.Settings()
 		s.must(yaml.Unmarshal([]byte(rest), &settings))
 		return s.write(write{settings: &settings})
 	case "ACKNOWLEDGE":
@@ -126,12 +126,12 @@ func (s *scenario) line(line string) string {
 		s.must(err)
 		return s.apply(Command{Kind: Acknowledge, Acknowledgments: []intent.ClusterStatus{{Cluster: lengthen(f[0]), Types: map[string]intent.Acknowledgment{f[1]: {Version: f[2], Revision: intent.Revision(rev), At: s.at}}}}})
 	case "RESTORE":
-		s.set = restore(s.t, s.set)
+		s.state = restore(s.t, s.state)
 		return ""
 	case "BACKUP":
-		s.backup = s.set
+		s.backup = s.state
 		if rest != "" {
-			s.backup = inAnotherStore(s.t, s.set, rest)
+			s.backup = inAnotherStore(s.t, s.state, rest)
 		}
 		return ""
 	case "RESTORE-BACKUP":
@@ -142,8 +142,8 @@ func (s *scenario) line(line string) string {
 
 // lostConflicts lists the parts of intents that are left out.
 func (s *scenario) lostConflicts() (out string) {
-	for o := range s.set.Exported() {
-		for _, c := range s.set.Conflicts(o) {
+	for o := range s.state.Exported() {
+		for _, c := range s.state.Conflicts(o) {
 			if c.IsLost {
 				out += shorten(fmt.Sprintf("\t%s loses %s on %v to %q: %s\n", o.Path, c.Part, c.Clusters, c.Other, c.Field()))
 			}
@@ -253,16 +253,16 @@ func (s *scenario) write(c write) string {
 		c.Lease = s.on
 	}
 	s.at = s.at.Add(time.Second)
-	before := dump(s.t, s.set)
-	next, r, err := c.apply(s.t, s.set)
-	if after := dump(s.t, s.set); before != after {
+	before := dump(s.t, s.state)
+	next, r, err := c.apply(s.t, s.state)
+	if after := dump(s.t, s.state); before != after {
 		s.t.Fatalf("the base set was changed:\n%s\nis now\n%s", before, after)
 	}
 	checkInvariants(s.t, next)
-	if err != nil && next != s.set {
+	if err != nil && next != s.state {
 		s.t.Fatal("a refused command returned another set")
 	}
-	s.set = next
+	s.state = next
 	return shorten(outcome(r, err))
 }
 
@@ -310,62 +310,62 @@ func (s *scenario) ask(word, rest string) string {
 	switch word {
 	case "LIST":
 		for _, k := range intent.Kinds {
-			for o := range s.set.List(k, "") {
+			for o := range s.state.List(k, "") {
 				m := o.Metadata
 				fmt.Fprintf(&b, "\t%s r%s gen %d, %s to %s", o.Path, m.ResourceVersion, m.Generation, m.CreatedAt.Format(time.TimeOnly), m.UpdatedAt.Format(time.TimeOnly))
-				if k == intent.KindInbound {
-					fmt.Fprintf(&b, " %s %s", s.set.Host(o), s.set.VIP(s.set.Host(o)).V4)
+				if k == intent.KindService {
+					fmt.Fprintf(&b, " %s %s", s.state.Host(o), s.state.VIP(s.state.Host(o)).V4)
 				}
 				b.WriteString("\n")
 			}
 		}
 	case "VIPS":
-		vipsOf(s.set).Scan(func(host string, vip intent.VIP) bool {
+		vipsOf(s.state).Scan(func(host string, vip intent.VIP) bool {
 			fmt.Fprintf(&b, "\t%s %s %s\n", host, vip.V4, vip.V6)
 			return true
 		})
 	case "AGENT":
-		agent, err := json.Marshal(s.set.Agent(lengthen(rest)))
+		agent, err := json.Marshal(s.state.Agent(lengthen(rest)))
 		s.must(err)
 		fmt.Fprintf(&b, "\t%s\n", agent)
 	case "ACKNOWLEDGED":
-		confirmed := s.set.ClusterStatus(lengthen(rest)).Types
+		confirmed := s.state.ClusterStatus(lengthen(rest)).Types
 		for _, typ := range slices.Sorted(maps.Keys(confirmed)) {
 			c := confirmed[typ]
 			fmt.Fprintf(&b, "\t%s %s r%s at %s\n", typ, c.Version, c.Revision, c.At.Format(time.TimeOnly))
 		}
 	case "OWNERS":
-		for result := range s.set.GeneratorResults(lengthen(rest)) {
+		for result := range s.state.GeneratorResults(lengthen(rest)) {
 			for _, o := range result.Spec.(*intent.GeneratorResultSpec).Objects {
-				fmt.Fprintf(&b, "\t%s: %s of %s\n", result.Path.Parent().Name(), o.Resource.Kind, cmp.Or(s.set.OwnerOf(result, &o.Resource), "its own"))
+				fmt.Fprintf(&b, "\t%s: %s of %s\n", result.Path.Parent().Name(), o.Resource.Kind, cmp.Or(s.state.OwnerOf(result, &o.Resource), "its own"))
 			}
 		}
 	case "LEASES":
-		for l := range s.set.Leases() {
+		for l := range s.state.Leases() {
 			fmt.Fprintf(&b, "\t%s\n", leaseText(l))
 		}
 	case "EDITS":
-		for e := range s.set.History() {
+		for e := range s.state.History() {
 			fmt.Fprintf(&b, "\tr%s.%d %s %s %s %s\n", e.Revision, e.Nth, e.At.Format(time.TimeOnly), e.By, e.Effect, e.Path)
 		}
 	case "HISTORY":
-		for e, after := range s.set.HistoryOf(lengthen(rest)) {
+		for e, after := range s.state.HistoryOf(lengthen(rest)) {
 			fmt.Fprintf(&b, "\tr%s %s from %s to %s\n", e.Revision, e.Effect, versionOf(e.Before), versionOf(after))
 		}
 	case "VERSION":
 		path, version, _ := strings.Cut(rest, " ")
-		fmt.Fprintf(&b, "\t%s\n", versionOf(s.set.Version(lengthen(path), version)))
+		fmt.Fprintf(&b, "\t%s\n", versionOf(s.state.Version(lengthen(path), version)))
 	case "CALLERS":
-		inbound := s.set.Get(lengthen(rest))
-		fmt.Fprintf(&b, "\tonly declared clients: %t\n", intent.RestrictsCallers(inbound))
-		if s.set.RestrictsAddresses(inbound) {
+		service := s.state.Get(lengthen(rest))
+		fmt.Fprintf(&b, "\tonly declared clients: %t\n", intent.RestrictsCallers(service))
+		if s.state.RestrictsAddresses(service) {
 			b.WriteString("\tonly their addresses from outside the mesh\n")
 		}
-		for client := range s.set.List(intent.KindClient, inbound.Path) {
-			fmt.Fprintf(&b, "\t%s: limited to its ALLOW access points: %t\n", client.Path.Name(), s.set.RestrictsClient(client))
+		for client := range s.state.List(intent.KindClient, service.Path) {
+			fmt.Fprintf(&b, "\t%s: limited to its ALLOW access points: %t\n", client.Path.Name(), s.state.RestrictsClient(client))
 		}
 	case "CLUSTER-OF":
-		fmt.Fprintf(&b, "\t%s\n", s.set.ClusterByAuthority(rest))
+		fmt.Fprintf(&b, "\t%s\n", s.state.ClusterByAuthority(rest))
 	default:
 		s.t.Fatalf("the word %q is unknown", word)
 	}

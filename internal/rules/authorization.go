@@ -7,7 +7,7 @@ import (
 
 // isConfined reports whether the author of a command may write to some projects
 // only.
-func isConfined(s *state.Set, c Command) bool {
+func isConfined(s *state.State, c Command) bool {
 	if c.Authorization == nil {
 		return c.Confined
 	}
@@ -15,7 +15,7 @@ func isConfined(s *state.Set, c Command) bool {
 }
 
 // Authorize refuses a command whose author lacks a role that it takes.
-func Authorize(s *state.Set, c Command) error {
+func Authorize(s *state.State, c Command) error {
 	if c.Authorization == nil {
 		return nil
 	}

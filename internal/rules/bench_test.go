@@ -14,9 +14,9 @@ import (
 
 // fleet returns a set of about n intents: groups of a hundred services, each
 // with a client and an access point, on ten clusters.
-func fleet(b *testing.B, n int) *state.Set {
+func fleet(b *testing.B, n int) *state.State {
 	b.Helper()
-	s, at := state.NewSet(), time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
+	s, at := state.New(), time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 	var ops []intent.Op
 	flush := func() {
 		s, ops = mustApply(b, s, Command{Kind: Transact, At: at, Ops: ops}), nil // through the log, as objects come to be in memory
@@ -42,7 +42,7 @@ func fleet(b *testing.B, n int) *state.Set {
 			add(tg, &intent.TrafficGroupSpec{}, nil)
 		}
 		in := intent.Path(fmt.Sprintf("%s/inbound-intents/service-%d", tg, i))
-		add(in, benchInbound(i), nil)
+		add(in, benchService(i), nil)
 		add(in+"/clients/front", benchClient(), nil)
 		add(in+"/clients/front/access-points/read", &intent.AccessPointSpec{Action: intent.Allow, URL: []string{"/api/*"}, Access: []string{"GET"}}, nil)
 	}
@@ -59,8 +59,8 @@ func benchGroup(i int) *intent.GroupSpec {
 	}}
 }
 
-func benchInbound(i int) *intent.InboundSpec {
-	return &intent.InboundSpec{App: "cart", AppLabel: "app=cart", ServiceName: fmt.Sprint("service-", i), Port: 8080, Protocol: "HTTP"}
+func benchService(i int) *intent.ServiceSpec {
+	return &intent.ServiceSpec{App: "cart", AppLabel: "app=cart", ServiceName: fmt.Sprint("service-", i), Port: 8080, Protocol: "HTTP"}
 }
 
 func benchClient() *intent.ClientSpec {
@@ -80,21 +80,21 @@ func BenchmarkApply(b *testing.B) {
 			spec intent.Spec
 			path intent.Path
 		}{
-			{"inbound", benchInbound(1), in},
+			{"inbound", benchService(1), in},
 			{"client", benchClient(), in + "/clients/other"},
 			{"group", benchGroup(0), group},
 			{"cluster", &intent.ClusterSpec{}, intent.ClusterPath("acme", "edge-0")},
 		} {
 			b.Run(fmt.Sprintf("%s/intents=%d", bench.name, n), func(b *testing.B) {
 				b.ReportAllocs()
-				set, i := s, 0
+				st, i := s, 0
 				for b.Loop() {
 					o := &intent.Object{Path: bench.path, Metadata: intent.Metadata{Name: bench.path.Name(), Description: fmt.Sprint(i)}, Spec: bench.spec}
-					next, _, err := Apply(set, Command{Kind: Transact, Ops: []intent.Op{{Method: intent.Put, Path: bench.path, Object: o}}})
+					next, _, err := Apply(st, Command{Kind: Transact, Ops: []intent.Op{{Method: intent.Put, Path: bench.path, Object: o}}})
 					if err != nil {
 						b.Fatal(err)
 					}
-					set, i = next, i+1 // each changes something: the description
+					st, i = next, i+1 // each changes something: the description
 				}
 			})
 		}
@@ -104,15 +104,15 @@ func BenchmarkApply(b *testing.B) {
 // BenchmarkApplyIdentified applies a command with an idempotency key to a set
 // that remembers the maximum of keys.
 func BenchmarkApplyIdentified(b *testing.B) {
-	set, i := fleet(b, 1000), 0
+	st, i := fleet(b, 1000), 0
 	p := intent.Path(testGroup + "group-0/traffic-group-intents/t/inbound-intents/service-1")
 	apply := func() {
-		o := &intent.Object{Path: p, Metadata: intent.Metadata{Name: p.Name(), Description: fmt.Sprint(i)}, Spec: benchInbound(1)}
-		next, _, err := Apply(set, Command{Kind: Transact, ID: fmt.Sprint("key-", i), Digest: "d", Ops: []intent.Op{{Method: intent.Put, Path: p, Object: o}}})
+		o := &intent.Object{Path: p, Metadata: intent.Metadata{Name: p.Name(), Description: fmt.Sprint(i)}, Spec: benchService(1)}
+		next, _, err := Apply(st, Command{Kind: Transact, ID: fmt.Sprint("key-", i), Digest: "d", Ops: []intent.Op{{Method: intent.Put, Path: p, Object: o}}})
 		if err != nil {
 			b.Fatal(err)
 		}
-		set, i = next, i+1
+		st, i = next, i+1
 	}
 	for range state.MaxIdempotencyKeys {
 		apply()
@@ -131,18 +131,18 @@ func BenchmarkFromRecords(b *testing.B) {
 			all := func(yield func(state.Record, error) bool) {
 				_ = slices.ContainsFunc(records, func(r state.Record) bool { return !yield(r, nil) })
 			}
-			var set *state.Set
+			var st *state.State
 			before := metricstest.HeapSize()
 			for b.Loop() {
-				set = nil // so that one Set is held at a time
+				st = nil // so that one State is held at a time
 				var err error
-				if set, err = state.FromRecords(all); err != nil {
+				if st, err = state.FromRecords(all); err != nil {
 					b.Fatal(err)
 				}
 			}
 			b.ReportMetric(float64(metricstest.HeapSize()-before)/float64(n), "B/intent")
 			b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N*n), "ns/intent")
-			runtime.KeepAlive(set)
+			runtime.KeepAlive(st)
 			runtime.KeepAlive(records)
 		})
 	}
@@ -164,7 +164,7 @@ func BenchmarkList(b *testing.B) {
 	s := fleet(b, 100_000)
 	b.ReportAllocs()
 	for b.Loop() {
-		if n := len(slices.Collect(s.List(intent.KindInbound, testGroup+"group-7"))); n != 100 {
+		if n := len(slices.Collect(s.List(intent.KindService, testGroup+"group-7"))); n != 100 {
 			b.Fatal(n)
 		}
 	}

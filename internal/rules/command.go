@@ -45,6 +45,6 @@ type Command struct {
 
 	Control         *RolloutControl
 	Quarantine      *QuarantineChange
-	Backup          *state.Set
+	Backup          *state.State
 	Acknowledgments []intent.ClusterStatus
 }

@@ -33,7 +33,7 @@ func TestApplyRefusesMalformed(t *testing.T) {
 		"confirm long":     confirmation(intent.ClusterStatus{Cluster: p, Types: map[string]intent.Acknowledgment{strings.Repeat("x", 201): {}}}),
 		"confirm long ver": confirmation(intent.ClusterStatus{Cluster: p, Types: map[string]intent.Acknowledgment{"x": {Version: strings.Repeat("x", 201)}}}),
 	} {
-		s := state.NewSet()
+		s := state.New()
 		next, r, err := Apply(s, c)
 		e, ok := err.(*intent.Error)
 		if next != s || !ok || e.Kind != intent.Malformed || e.Detail == "" {
@@ -41,7 +41,7 @@ func TestApplyRefusesMalformed(t *testing.T) {
 		}
 	}
 	most := Command{Kind: Transact, ID: strings.Repeat("x", MaxIdempotencyKeyBytes), Ops: slices.Repeat([]intent.Op{{Method: intent.Put, Path: p, Object: o}}, intent.MaxOps)}
-	if next, _, err := Apply(state.NewSet(), most); err != nil || next.Len(intent.KindCluster) != 1 {
+	if next, _, err := Apply(state.New(), most); err != nil || next.Len(intent.KindCluster) != 1 {
 		t.Errorf("the largest command: %v", err)
 	}
 }

@@ -28,31 +28,31 @@ type Result struct {
 type Decision struct {
 	Result
 	Outcome *state.Outcome
-	Next    *state.Set // contains the objects and addresses after the command
+	Next    *state.State // contains the objects and addresses after the command
 }
 
 // Decide evaluates a command. If the command is rejected, the error is an [intent.Error]. The result
 // depends only on the arguments. The caller must not modify the command's objects afterwards.
-func Decide(set *state.Set, c Command) (*Decision, error) {
+func Decide(st *state.State, c Command) (*Decision, error) {
 	c, err := c.WithDigest()
 	if err != nil {
 		return nil, err
 	}
-	if d, err := findRepeated(set, c); d != nil || err != nil {
+	if d, err := findRepeated(st, c); d != nil || err != nil {
 		return d, err
 	}
-	if err := Authorize(set, c); err != nil {
+	if err := Authorize(st, c); err != nil {
 		return nil, err
 	}
 
-	tx, d := begin(set, c.At), &Decision{}
+	tx, d := begin(st, c.At), &Decision{}
 	switch {
 	case c.Kind == Acknowledge:
-		return decideAcknowledgments(set, c)
+		return decideAcknowledgments(st, c)
 	case c.Kind == Acquire || c.Kind == Release:
 		err = tx.changeLease(c)
-	case IsClaim(set, c):
-		err = tx.writeClaim(c, &d.Result)
+	case IsRegistration(st, c):
+		err = tx.writeRegistration(c, &d.Result)
 	default:
 		err = tx.changeObjects(c, &d.Result)
 	}
@@ -62,7 +62,7 @@ func Decide(set *state.Set, c Command) (*Decision, error) {
 
 	tx.putReceipt(c, d.Result)
 	d.Changes, d.Next, d.Outcome = tx.Changes(), tx.Snapshot(), tx.Outcome()
-	d.Revision, d.Outcome.By = max(set.Revision(), d.Outcome.Revision), cmp.Or(tx.rolloutAuthor, c.By)
+	d.Revision, d.Outcome.By = max(st.Revision(), d.Outcome.Revision), cmp.Or(tx.rolloutAuthor, c.By)
 	return d, nil
 }
 
@@ -94,8 +94,8 @@ func (d *Decision) Committed(applied state.Result) Result {
 // It is for the server's own writes. Those of users go through package intentapi/pipeline.
 func Commit(ctx context.Context, store state.Updater, c Command) (Result, error) {
 	var d *Decision
-	applied, err := store.Update(ctx, state.NormalPriority, func(set *state.Set) (_ *state.Outcome, err error) {
-		if d, err = Decide(set, c); err != nil {
+	applied, err := store.Update(ctx, state.NormalPriority, func(st *state.State) (_ *state.Outcome, err error) {
+		if d, err = Decide(st, c); err != nil {
 			return nil, err
 		}
 		return d.Outcome, nil
@@ -106,21 +106,21 @@ func Commit(ctx context.Context, store state.Updater, c Command) (Result, error)
 	return d.Committed(applied), nil
 }
 
-// Apply returns the Set after a command, without a store. If the command is rejected, it returns the same Set
+// Apply returns the State after a command, without a store. If the command is rejected, it returns the same State
 // and an [intent.Error].
-func Apply(set *state.Set, c Command) (*state.Set, Result, error) {
-	d, err := Decide(set.WithReadSet(), c)
+func Apply(st *state.State, c Command) (*state.State, Result, error) {
+	d, err := Decide(st.WithReadSet(), c)
 	if err != nil {
-		return set, Result{Result: state.Result{Revision: set.Revision()}}, err
+		return st, Result{Result: state.Result{Revision: st.Revision()}}, err
 	}
-	next, applied, err := set.Apply(d.Outcome, d.Outcome.At)
+	next, applied, err := st.Apply(d.Outcome, d.Outcome.At)
 	return next, d.Committed(applied), err
 }
 
 // A txn applies the rules to the changes of one command.
 type txn struct {
 	*state.Txn
-	base, next *state.Set
+	base, next *state.State
 
 	// The metadata of the objects that are written.
 	revision intent.Revision
@@ -134,10 +134,10 @@ type txn struct {
 	allocatedVIPs map[string]intent.VIP      // by host
 }
 
-func begin(set *state.Set, at time.Time) *txn {
-	tx := set.Begin(at)
+func begin(st *state.State, at time.Time) *txn {
+	tx := st.Begin(at)
 	next := tx.View()
-	return &txn{Txn: tx, base: set, next: next, revision: next.Revision(), at: next.Time(), wantedVIPs: map[intent.Path]intent.VIP{}}
+	return &txn{Txn: tx, base: st, next: next, revision: next.Revision(), at: next.Time(), wantedVIPs: map[intent.Path]intent.VIP{}}
 }
 
 // changeObjects applies a command that writes objects, and then updates the objects that follow from them.

@@ -19,17 +19,17 @@ import (
 	"github.com/meshwright/meshwright/raftstore"
 )
 
-// TestSerializability decides random writes on a Set that lacks the latest writes. Each must have the same
-// effect as on the latest Set.
+// TestSerializability decides random writes on a State that lacks the latest writes. Each must have the same
+// effect as on the latest State.
 func TestSerializability(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
-		sets := []*state.Set{populatedSet(rt)}
+		states := []*state.State{populatedState(rt)}
 		for range 40 {
-			seen, latest := sets[max(0, len(sets)-rapid.IntRange(2, 4).Draw(rt, "lag"))], sets[len(sets)-1]
+			seen, latest := states[max(0, len(states)-rapid.IntRange(2, 4).Draw(rt, "lag"))], states[len(states)-1]
 			w := randomRolloutCommand(rt, latest)
 			switch rapid.IntRange(0, 29).Draw(rt, "rare") {
 			case 13:
-				w = write{Command: restoreOf(rt, sets[len(sets)/2])}
+				w = write{Command: restoreOf(rt, states[len(states)/2])}
 			case 17:
 				w = write{Command: Command{Kind: Quarantine, Quarantine: &QuarantineChange{Cluster: lengthen("C/acme/a"), IsRelease: latest.IsQuarantined(lengthen("C/acme/a"))}}}
 			}
@@ -51,16 +51,16 @@ func TestSerializability(t *testing.T) {
 			}
 			if got != latest {
 				checkResolved(rt, got)
-				sets = append(sets, got)
+				states = append(states, got)
 			}
 		}
-		checkInvariants(rt, sets[len(sets)-1])
+		checkInvariants(rt, states[len(states)-1])
 	})
 }
 
-// populatedSet returns a Set in which most random operations find their parents.
-func populatedSet(t *rapid.T) *state.Set {
-	s := seededSet(t)
+// populatedState returns a State in which most random operations find their parents.
+func populatedState(t *rapid.T) *state.State {
+	s := seededState(t)
 	for _, group := range someGroups {
 		for _, below := range []string{"", "/T/t/I/x", "/T/t/I/y", "/T/t/I/x/K/x", "/T/t/I/x/K/x/A/ap"} {
 			p := lengthen("G/" + group + below)
@@ -73,15 +73,15 @@ func populatedSet(t *rapid.T) *state.Set {
 }
 
 // hasUntrackedChange reports whether a cluster is new or has sent its first report. Neither makes a decision stale.
-func hasUntrackedChange(earlier, s *state.Set) bool {
+func hasUntrackedChange(earlier, s *state.State) bool {
 	return slices.ContainsFunc(slices.Collect(s.List(intent.KindCluster, "")), func(o *intent.Object) bool {
 		return earlier.Get(o.Path) == nil || !earlier.HasAcknowledgments(o.Path) && s.HasAcknowledgments(o.Path)
 	})
 }
 
-// effectOf describes the result of a write. It omits the names of new rollouts and retentions, and the
+// effectOf describes the result of a write. It omits the names of new rollouts and draining routes, and the
 // versions in a rollout's change, because they contain the revision at which the write was decided.
-func effectOf(t testingT, s *state.Set, r Result, err error) []string {
+func effectOf(t testingT, s *state.State, r Result, err error) []string {
 	lines := []string{fmt.Sprintln(r.Revision, r.Effects, r.Repeated, r.Lease, err, maps.Collect(vipsOf(s).Scan))}
 	for _, c := range r.Changes {
 		var content any = c
@@ -89,7 +89,7 @@ func effectOf(t testingT, s *state.Set, r Result, err error) []string {
 			switch spec := c.New.Spec.(type) {
 			case *intent.RolloutSpec:
 				content = []any{spec.Ops, spec.Progress, spec.ReservedVIPs}
-			case *intent.RetentionSpec:
+			case *intent.DrainingRouteSpec:
 				content = spec
 			}
 		}
@@ -104,9 +104,9 @@ func effectOf(t testingT, s *state.Set, r Result, err error) []string {
 
 // TestRevisionsOfCommit decides writes at revision 1, and commits them after an unrelated write.
 func TestRevisionsOfCommit(t *testing.T) {
-	seen := seededSet(t)
+	seen := seededState(t)
 	latest := mustApply(t, seen, transaction(putOp("/v2/projects/p/logical-clouds/other", &intent.LogicalCloudSpec{Namespace: "other"}, nil)))
-	commit := func(c Command) (*state.Set, Result) {
+	commit := func(c Command) (*state.State, Result) {
 		next, r, err := write{Command: c}.applyLagging(t, seen, latest)
 		if err != nil {
 			t.Fatal(err)
@@ -146,13 +146,13 @@ func TestReplayUnderOtherRules(t *testing.T) {
 			_, err := Commit(t.Context(), store, c)
 			accepted = append(accepted, err == nil)
 		}
-		return digestOf(t, store.Set()), accepted
+		return digestOf(t, store.State()), accepted
 	}
 	client := func(name string) intent.Op {
 		return putOp(lengthen("G/web/T/t/I/x/K/"+name), &intent.ClientSpec{App: name}, nil)
 	}
 
-	want, accepted := run(2, restoreOf(t, seededSet(t)), transaction(serviceOp("x"), client("revoked")),
+	want, accepted := run(2, restoreOf(t, seededState(t)), transaction(serviceOp("x"), client("revoked")),
 		transaction(deleteOp(client("revoked").Path), client("a"), client("b")), transaction(client("c")))
 	if !slices.Equal(accepted, []bool{true, true, true, false}) {
 		t.Fatalf("accepted writes: %v, want all but the last", accepted)

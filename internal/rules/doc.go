@@ -1,6 +1,6 @@
 // Package rules decides what a write may do to the stored objects, and what follows from it.
 //
-// [Decide] evaluates a [Command] against a [state.Set], and returns the outcome for the replicated log.
+// [Decide] evaluates a [Command] against a [state.State], and returns the outcome for the replicated log.
 // It runs only on the node that proposes the write, so a release can change any rule without affecting
 // the writes that were acknowledged before. See docs/design/write-path.md.
 //

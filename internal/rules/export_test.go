@@ -17,7 +17,7 @@ import (
 // an empty one. Each must then have the same state there.
 func TestObjectsWithStateInAnotherStore(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
-		from := seededSet(rt)
+		from := seededState(rt)
 		for range rapid.IntRange(1, 25).Draw(rt, "commands") {
 			next, _, _ := randomCommand(rt).apply(rt, from)
 			// A new store rejects what a write of a cluster may leave behind.
@@ -27,12 +27,12 @@ func TestObjectsWithStateInAnotherStore(t *testing.T) {
 			}
 		}
 		settings := from.Settings()
-		to, _, err := write{settings: &settings}.apply(rt, state.NewSet())
+		to, _, err := write{settings: &settings}.apply(rt, state.New())
 		if err != nil {
 			rt.Fatal(err)
 		}
 		var ops []intent.Op
-		states := func(s *state.Set) map[intent.Path]*intent.ObjectState {
+		states := func(s *state.State) map[intent.Path]*intent.ObjectState {
 			out := map[intent.Path]*intent.ObjectState{}
 			for _, p := range allPaths(s) {
 				out[p] = s.StateOf(s.Get(p))

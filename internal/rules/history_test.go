@@ -20,8 +20,8 @@ import (
 // claims to have, at once and step by step.
 func TestAsOfProperties(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
-		s := seededSet(rt)
-		sets := map[intent.Revision]*state.Set{s.Revision(): s}
+		s := seededState(rt)
+		states := map[intent.Revision]*state.State{s.Revision(): s}
 		lastGap := s.Revision() // of the last command that may break the history
 		for range rapid.IntRange(10, 50).Draw(rt, "commands") {
 			c := randomCommand(rt)
@@ -29,8 +29,8 @@ func TestAsOfProperties(t *testing.T) {
 				continue // settings break the history
 			}
 			if rapid.IntRange(0, 49).Draw(rt, "restore") == 31 {
-				revisions := slices.Sorted(maps.Keys(sets))
-				c = write{Command: restoreOf(rt, sets[rapid.SampledFrom(revisions).Draw(rt, "backup")])}
+				revisions := slices.Sorted(maps.Keys(states))
+				c = write{Command: restoreOf(rt, states[rapid.SampledFrom(revisions).Draw(rt, "backup")])}
 			}
 			s, _, _ = c.apply(rt, s)
 			if c.settings != nil {
@@ -39,18 +39,18 @@ func TestAsOfProperties(t *testing.T) {
 			if rapid.IntRange(0, 9).Draw(rt, "restart") == 0 {
 				s = restore(rt, s)
 			}
-			sets[s.Revision()] = s
+			states[s.Revision()] = s
 		}
 		since, _ := s.ExactSince("")
 		if since > lastGap {
 			rt.Fatalf("the history is exact since revision %d, want %d at most", since, lastGap)
 		}
 		step := s
-		for _, r := range slices.Backward(slices.Sorted(maps.Keys(sets))) {
+		for _, r := range slices.Backward(slices.Sorted(maps.Keys(states))) {
 			if r < since {
 				break
 			}
-			want := generated(rt, sets[r])
+			want := generated(rt, states[r])
 			back, changes := s.AsOf(r)
 			if diff := cmp.Diff(want, generated(rt, back)); diff != "" {
 				rt.Fatalf("from revision %d back to %d (-was +is):\n%s", s.Revision(), r, diff)
@@ -70,7 +70,7 @@ func TestAsOfProperties(t *testing.T) {
 
 // generated returns as text the inputs of the clusters' configuration: the objects, their
 // index, and the addresses of hosts.
-func generated(t testingT, s *state.Set) string {
+func generated(t testingT, s *state.State) string {
 	t.Helper()
 	var b strings.Builder
 	for r := range s.ForBackup().Records() {
@@ -89,7 +89,7 @@ func generated(t testingT, s *state.Set) string {
 		}
 		return true
 	})
-	for in := range s.List(intent.KindInbound, "") {
+	for in := range s.List(intent.KindService, "") {
 		fmt.Fprintln(&b, s.Host(in), s.VIP(s.Host(in)))
 	}
 	return b.String()
@@ -102,7 +102,7 @@ func TestExactSince(t *testing.T) {
 	generator := intent.Path("/v2/generators/g")
 	put := func(p intent.Path, spec intent.Spec) write { return write{Command: transaction(putOp(p, spec, nil))} }
 	result := &intent.GeneratorResultSpec{Objects: []intent.GeneratedObject{{}}}
-	s := state.InitialSet()
+	s := state.Initial()
 	for _, step := range []struct {
 		name    string
 		command write
@@ -139,7 +139,7 @@ func TestExactSince(t *testing.T) {
 // TestHistoryIsBounded changes an object of one MiB 70 times.
 func TestHistoryIsBounded(t *testing.T) {
 	cluster, text := intent.ClusterPath("acme", "a"), strings.Repeat("x", 1<<20)
-	s := state.NewSet()
+	s := state.New()
 	for i := range 70 {
 		op := putOp(cluster, &intent.ClusterSpec{}, nil)
 		op.Object.Metadata.UserData1, op.Object.Metadata.UserData2 = text, fmt.Sprint(i)
@@ -147,8 +147,8 @@ func TestHistoryIsBounded(t *testing.T) {
 	}
 	restored := mustRestore(t, newStore("new"), s)
 
-	for name, set := range map[string]*state.Set{"the store": s, "a restarted node": restore(t, s), "a new store with the backup": restored} {
-		if horizon, oldest := set.HistoryHorizon(), oldestFirst(set)[0].Revision; horizon != 7 || oldest != 8 {
+	for name, st := range map[string]*state.State{"the store": s, "a restarted node": restore(t, s), "a new store with the backup": restored} {
+		if horizon, oldest := st.HistoryHorizon(), oldestFirst(st)[0].Revision; horizon != 7 || oldest != 8 {
 			t.Errorf("%s has the horizon %d and entries from revision %d on, want 7 and 8", name, horizon, oldest)
 		}
 	}

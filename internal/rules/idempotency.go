@@ -38,14 +38,14 @@ func (c Command) WithDigest() (Command, error) {
 }
 
 // findRepeated returns the decision for a command whose ID was applied before, or nil for any other command.
-func findRepeated(set *state.Set, c Command) (*Decision, error) {
+func findRepeated(st *state.State, c Command) (*Decision, error) {
 	if c.ID == "" {
 		return nil, nil
 	}
 	if len(c.ID) > MaxIdempotencyKeyBytes {
 		return nil, intent.Errorf(intent.Malformed, "an idempotency key takes at most %d bytes, has %d", MaxIdempotencyKeyBytes, len(c.ID))
 	}
-	receipt, ok := set.Receipt(c.Tenant, c.ID)
+	receipt, ok := st.Receipt(c.Tenant, c.ID)
 	if !ok {
 		return nil, nil
 	}
@@ -53,14 +53,14 @@ func findRepeated(set *state.Set, c Command) (*Decision, error) {
 		return nil, intent.Errorf(intent.Conflict, "the idempotency key %q was used for another request, at revision %s: take a new key for each request", c.ID, receipt.Revision)
 	}
 
-	d := &Decision{Outcome: &state.Outcome{}, Next: set}
+	d := &Decision{Outcome: &state.Outcome{}, Next: st}
 	d.Revision, d.Rollout, d.Repeated = receipt.Revision, receipt.Rollout, true
-	for i, op := range c.Ops[:min(len(c.Ops), len(receipt.Effects))] { // the number of operations can depend on the Set
-		d.Objects = append(d.Objects, set.Get(op.Path))
+	for i, op := range c.Ops[:min(len(c.Ops), len(receipt.Effects))] { // the number of operations can depend on the State
+		d.Objects = append(d.Objects, st.Get(op.Path))
 		d.Effects = append(d.Effects, effects[receipt.Effects[i]])
 	}
 	if c.Kind == Acquire && c.Lease != nil {
-		if l, ok := set.Lease(c.Lease.Name); ok && l.Token == cmp.Or(c.Lease.Token, receipt.Revision) {
+		if l, ok := st.Lease(c.Lease.Name); ok && l.Token == cmp.Or(c.Lease.Token, receipt.Revision) {
 			d.Lease = &l
 		}
 	}
@@ -70,7 +70,7 @@ func findRepeated(set *state.Set, c Command) (*Decision, error) {
 // putReceipt stores the result of a command with an idempotency key. An installer's write that changes no object
 // gets no receipt, so that it adds nothing to the log.
 func (tx *txn) putReceipt(c Command, r Result) {
-	if c.ID == "" || IsClaim(tx.base, c) && len(tx.Changes()) == 0 {
+	if c.ID == "" || IsRegistration(tx.base, c) && len(tx.Changes()) == 0 {
 		return
 	}
 	letters := make([]byte, len(r.Effects))

@@ -11,7 +11,7 @@ import (
 // TestIdempotencyKeysAreLimited uses more idempotency keys than the store remembers,
 // and restarts it in between.
 func TestIdempotencyKeysAreLimited(t *testing.T) {
-	s := state.NewSet()
+	s := state.New()
 	p := intent.ClusterPath("acme", "a")
 	put := func(i int) Result {
 		t.Helper()

@@ -16,7 +16,7 @@ import (
 )
 
 // dump returns the content of a set as text: its records, then its index and usage.
-func dump(t testingT, s *state.Set) string {
+func dump(t testingT, s *state.State) string {
 	t.Helper()
 	var b strings.Builder
 	for r := range s.Records() {
@@ -38,7 +38,7 @@ func dump(t testingT, s *state.Set) string {
 }
 
 // restore encodes a set and decodes it again.
-func restore(t testingT, s *state.Set) *state.Set {
+func restore(t testingT, s *state.State) *state.State {
 	t.Helper()
 	again, err := state.FromRecords(decoded(s.Records()))
 	if err != nil {
@@ -63,11 +63,11 @@ func decoded(records iter.Seq[state.Record]) iter.Seq2[state.Record, error] {
 	}
 }
 
-// checkInvariants checks the invariants of a Set: its index follows from its
+// checkInvariants checks the invariants of a State: its index follows from its
 // objects, its records restore all of it, every object has its parent, exactly the
 // hosts in use have virtual addresses, no two hosts share one, and services accept
 // the tokens of the users in their access points.
-func checkInvariants(t testingT, s *state.Set) {
+func checkInvariants(t testingT, s *state.State) {
 	t.Helper()
 	restored := restore(t, s)
 	if diff := cmp.Diff(dump(t, s), dump(t, restored)); diff != "" {
@@ -93,18 +93,18 @@ func checkInvariants(t testingT, s *state.Set) {
 					t.Fatalf("%s conflicts with %s, which has no such conflict with the opposite outcome", o.Path, c.Other)
 				}
 			}
-			if k == intent.KindInbound {
+			if k == intent.KindService {
 				if other, ok := hosts[s.Host(o)]; ok && !intent.IsSameService(s.Get(other), o) {
 					t.Fatalf("host %s belongs to %s and %s", s.Host(o), other, o.Path)
 				}
-				for _, other := range s.InboundsOfService(o) {
+				for _, other := range s.IntentsOfService(o) {
 					if s.Host(other) != s.Host(o) {
 						t.Fatalf("%s and %s describe one service, with the hosts %s and %s", o.Path, other.Path, s.Host(o), s.Host(other))
 					}
 				}
 				hosts[s.Host(o)] = o.Path
 			}
-			if spec, ok := o.Spec.(*intent.OutboundSpec); ok && spec.NeedsVIP() {
+			if spec, ok := o.Spec.(*intent.ExternalServiceSpec); ok && spec.NeedsVIP() {
 				hosts[spec.ExternalServiceName] = o.Path
 			}
 			if r, ok := o.Spec.(*intent.RoutingRuleSpec); ok {
@@ -112,7 +112,7 @@ func checkInvariants(t testingT, s *state.Set) {
 			}
 			if ap, ok := o.Spec.(*intent.AccessPointSpec); ok {
 				for _, u := range ap.Users {
-					if !acceptsIssuer(s.Get(o.Path.Inbound()).Spec.(*intent.InboundSpec), u.Issuer) {
+					if !acceptsIssuer(s.Get(o.Path.Service()).Spec.(*intent.ServiceSpec), u.Issuer) {
 						t.Fatalf("%s names users of %q, whose tokens its service does not accept", o.Path, u.Issuer)
 					}
 				}
@@ -144,12 +144,12 @@ func checkInvariants(t testingT, s *state.Set) {
 // checkRuleInvariants checks that the objects which a routing rule names exist, that
 // the rule suits its service, and that no other rule of the service has the same
 // matches and priority.
-func checkRuleInvariants(t testingT, s *state.Set, p intent.Path, r *intent.RoutingRuleSpec) {
+func checkRuleInvariants(t testingT, s *state.State, p intent.Path, r *intent.RoutingRuleSpec) {
 	t.Helper()
 	names := []intent.Path{}
 	for _, m := range r.Match {
 		for _, c := range m.Clients {
-			names = append(names, p.Inbound()+"/clients/"+intent.Path(c))
+			names = append(names, p.Service()+"/clients/"+intent.Path(c))
 		}
 	}
 	if other := r.MirrorTarget(p); other != "" {
@@ -160,10 +160,10 @@ func checkRuleInvariants(t testingT, s *state.Set, p intent.Path, r *intent.Rout
 			t.Fatalf("%s names %s, which does not exist", p, name)
 		}
 	}
-	if in := s.Get(p.Inbound()).Spec.(*intent.InboundSpec); !in.IsHTTP() && len(r.Match)+len(names) > 0 {
+	if in := s.Get(p.Service()).Spec.(*intent.ServiceSpec); !in.IsHTTP() && len(r.Match)+len(names) > 0 {
 		t.Fatalf("%s matches calls of a service that speaks %s", p, in.Protocol)
 	}
-	for other := range s.RulesOfService(s.Get(p.Inbound())) {
+	for other := range s.RulesOfService(s.Get(p.Service())) {
 		theirs := other.Spec.(*intent.RoutingRuleSpec)
 		if other.Path != p && theirs.Priority == r.Priority && len(theirs.Match)+len(r.Match) == 0 {
 			t.Fatalf("%s and %s match every call with one priority", p, other.Path)
@@ -171,13 +171,13 @@ func checkRuleInvariants(t testingT, s *state.Set, p intent.Path, r *intent.Rout
 	}
 }
 
-// checkExternals checks that no two inbounds use the same name and path, or port, of a cluster's
+// checkExternals checks that no two services use the same name and path, or port, of a cluster's
 // ingress gateways.
-func checkExternals(t testingT, s *state.Set) {
+func checkExternals(t testingT, s *state.State) {
 	t.Helper()
 	claims := map[string]intent.Path{}
-	for in := range s.List(intent.KindInbound, "") {
-		exposures, _ := in.Spec.(*intent.InboundSpec).Exposures()
+	for in := range s.List(intent.KindService, "") {
+		exposures, _ := in.Spec.(*intent.ServiceSpec).Exposures()
 		for _, c := range s.ServerClusters(in) {
 			if s.IsLeftOut(in, state.ExposurePart, c) {
 				continue
@@ -185,7 +185,7 @@ func checkExternals(t testingT, s *state.Set) {
 			for _, e := range exposures {
 				claim := fmt.Sprint(c, e.IngressPort, s.ExternalHost(in))
 				if e.Port.Protocol.IsHTTP() {
-					claim += in.Spec.(*intent.InboundSpec).PathPrefix()
+					claim += in.Spec.(*intent.ServiceSpec).PathPrefix()
 				}
 				if e.IngressPort == intent.IngressServicePort {
 					claim = fmt.Sprint(c, e.Port.Port)
@@ -212,7 +212,7 @@ type testingT interface {
 }
 
 // mustApply returns the set after a command that must be accepted.
-func mustApply(t testingT, s *state.Set, c Command) *state.Set {
+func mustApply(t testingT, s *state.State, c Command) *state.State {
 	t.Helper()
 	next, _, err := write{Command: c}.apply(t, s)
 	if err != nil {
@@ -222,24 +222,24 @@ func mustApply(t testingT, s *state.Set, c Command) *state.Set {
 }
 
 // checkSelections checks that the cache has the current records of the clusters that each choice includes.
-// It also fills the cache, so that the next Set has stale selections unless it replaces them.
-func checkSelections(t testingT, s *state.Set) {
+// It also fills the cache, so that the next State has stale selections unless it replaces them.
+func checkSelections(t testingT, s *state.State) {
 	t.Helper()
 	for _, kind := range []intent.Kind{intent.KindGroup, intent.KindIstioResource} {
 		for o := range s.List(kind, "") {
-			var choices []intent.ClusterChoice
+			var selectors []intent.ClusterSelector
 			switch spec := o.Spec.(type) {
 			case *intent.IstioResourceSpec:
-				choices = append(choices, spec.Clusters)
+				selectors = append(selectors, spec.Clusters)
 			case *intent.GroupSpec:
 				for _, p := range spec.Placements {
-					choices = append(choices, intent.ClusterChoice{Clusters: p.Clusters, Selector: p.Selector})
+					selectors = append(selectors, intent.ClusterSelector{Clusters: p.Clusters, Selector: p.Selector})
 				}
 			}
-			for _, choice := range choices {
-				want := slices.DeleteFunc(slices.Collect(s.List(intent.KindCluster, "")), func(c *intent.Object) bool { return !choice.Includes(c) })
-				paths := s.SelectClusters(choice)
-				if !slices.Equal(s.ClusterRecords(choice), want) || !slices.EqualFunc(paths, want, func(p intent.Path, c *intent.Object) bool { return p == c.Path }) {
+			for _, selector := range selectors {
+				want := slices.DeleteFunc(slices.Collect(s.List(intent.KindCluster, "")), func(c *intent.Object) bool { return !selector.Includes(c) })
+				paths := s.SelectClusters(selector)
+				if !slices.Equal(s.ClusterRecords(selector), want) || !slices.EqualFunc(paths, want, func(p intent.Path, c *intent.Object) bool { return p == c.Path }) {
 					t.Fatalf("%s: the cache has the clusters %v, or stale records of them; want %d clusters", o.Path, paths, len(want))
 				}
 			}
@@ -247,7 +247,7 @@ func checkSelections(t testingT, s *state.Set) {
 	}
 }
 
-func digestOf(t testingT, s *state.Set) string {
+func digestOf(t testingT, s *state.State) string {
 	t.Helper()
 	digest, err := s.Digest(context.Background())
 	if err != nil {
@@ -256,14 +256,14 @@ func digestOf(t testingT, s *state.Set) string {
 	return digest
 }
 
-func oldestFirst(s *state.Set) []*state.HistoryEntry {
+func oldestFirst(s *state.State) []*state.HistoryEntry {
 	entries := slices.Collect(s.History())
 	slices.Reverse(entries)
 	return entries
 }
 
-// privateTree returns a B-tree of a Set. No query lists a whole tree, so none would show a leftover entry.
-func privateTree(s *state.Set, name string) any {
+// privateTree returns a B-tree of a State. No query lists a whole tree, so none would show a leftover entry.
+func privateTree(s *state.State, name string) any {
 	return *(*any)(reflect.ValueOf(s).Elem().FieldByName(name).FieldByName("btree").Addr().UnsafePointer())
 }
 
@@ -272,8 +272,12 @@ type tree[K, V any] interface {
 	Len() int
 }
 
-func treeOf[K, V any](s *state.Set, name string) tree[K, V] { return privateTree(s, name).(tree[K, V]) }
+func treeOf[K, V any](s *state.State, name string) tree[K, V] {
+	return privateTree(s, name).(tree[K, V])
+}
 
-func indexOf(s *state.Set) tree[string, intent.Path] { return treeOf[string, intent.Path](s, "index") }
+func indexOf(s *state.State) tree[string, intent.Path] {
+	return treeOf[string, intent.Path](s, "index")
+}
 
-func vipsOf(s *state.Set) tree[string, intent.VIP] { return treeOf[string, intent.VIP](s, "vips") }
+func vipsOf(s *state.State) tree[string, intent.VIP] { return treeOf[string, intent.VIP](s, "vips") }

@@ -8,7 +8,7 @@ import (
 )
 
 // acceptsIssuer reports whether the service accepts tokens of an issuer.
-func acceptsIssuer(s *intent.InboundSpec, issuer string) bool {
+func acceptsIssuer(s *intent.ServiceSpec, issuer string) bool {
 	return slices.ContainsFunc(s.JWT, func(j intent.JWTRule) bool { return j.Issuer == issuer })
 }
 
@@ -16,19 +16,19 @@ func acceptsIssuer(s *intent.InboundSpec, issuer string) bool {
 // users. Otherwise nobody could be identified as one of them: ALLOW would admit
 // nobody and DENY would exclude nobody.
 func (tx *txn) checkUsers(o *intent.Object, spec *intent.AccessPointSpec) error {
-	inbound := tx.next.Get(o.Path.Inbound())
+	service := tx.next.Get(o.Path.Service())
 	var v field.Violations
 	for i, u := range spec.Users {
-		if !acceptsIssuer(inbound.Spec.(*intent.InboundSpec), u.Issuer) {
-			v.In("spec").In("users").At(i).In("issuer").Add("%q is not an issuer in the jwt of %s: add it there first", field.Clip(u.Issuer), inbound.Path)
+		if !acceptsIssuer(service.Spec.(*intent.ServiceSpec), u.Issuer) {
+			v.In("spec").In("users").At(i).In("issuer").Add("%q is not an issuer in the jwt of %s: add it there first", field.Clip(u.Issuer), service.Path)
 		}
 	}
 	return conflictError(&v, "the service does not accept these users' tokens")
 }
 
-// checkIssuers requires that an inbound keeps the issuers that its access
+// checkIssuers requires that a service keeps the issuers that its access
 // points use.
-func (tx *txn) checkIssuers(o *intent.Object, spec *intent.InboundSpec) error {
+func (tx *txn) checkIssuers(o *intent.Object, spec *intent.ServiceSpec) error {
 	var v field.Violations
 	for ap := range tx.next.List(intent.KindAccessPoint, o.Path) {
 		for _, u := range ap.Spec.(*intent.AccessPointSpec).Users {

@@ -9,14 +9,14 @@ import (
 )
 
 // checkResource requires that an Istio resource is unique on each of its
-// clusters, and that it takes neither the global host of an inbound nor the
+// clusters, and that it takes neither the global host of a service nor the
 // place of a generated Sidecar.
 func (tx *txn) checkResource(o *intent.Object) error {
 	spec := o.Spec.(*intent.IstioResourceSpec)
 	var v field.Violations
 	tx.checkAddresses(state.EntryAddresses(&spec.Resource), v.In("spec").In("resource").In("spec").In("addresses"))
 	for i, h := range state.EntryHosts(&spec.Resource) {
-		for other := range tx.next.InboundsClaiming(h) {
+		for other := range tx.next.ServicesOwningHost(h) {
 			v.In("spec").In("resource").In("spec").In("hosts").At(i).Add("host %q is claimed by %s", h, other)
 		}
 	}
@@ -30,7 +30,7 @@ func (tx *txn) checkResource(o *intent.Object) error {
 }
 
 // checkAddresses refuses the virtual addresses of global names in a ServiceEntry or
-// an outbound. Proxies would send calls of those names there.
+// an external service. Proxies would send calls of those names there.
 func (tx *txn) checkAddresses(addresses []string, v *field.Violations) {
 	for i, text := range addresses {
 		for _, kept := range []netip.Prefix{tx.next.Settings().VIPv4, tx.next.Settings().VIPv6} {

@@ -13,7 +13,7 @@ import (
 // TestLeasesAreLimited acquires the maximum of leases. The next one has to wait
 // until one expires.
 func TestLeasesAreLimited(t *testing.T) {
-	s := state.NewSet()
+	s := state.New()
 	acquire := func(i int, at int64) error {
 		next, _, err := Apply(s, Command{Kind: Acquire, At: time.Unix(at, 0), Lease: &intent.Lease{Name: fmt.Sprint("l", i), Holder: "ann", Duration: fmt.Sprint(10+i, "s")}})
 		s = next
@@ -24,8 +24,8 @@ func TestLeasesAreLimited(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	var refusal *intent.Error
-	if err := acquire(maxLeases, 9); !errors.As(err, &refusal) || refusal.Kind != intent.Conflict {
+	var rejection *intent.Error
+	if err := acquire(maxLeases, 9); !errors.As(err, &rejection) || rejection.Kind != intent.Conflict {
 		t.Errorf("one lease more than the maximum: %v", err)
 	}
 	if err := acquire(maxLeases, 12); err != nil {

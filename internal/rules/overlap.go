@@ -25,7 +25,7 @@ type Overlap struct {
 }
 
 // Overlaps returns the overlaps of a write with the active rollouts, oldest first.
-func Overlaps(s *state.Set, ops []intent.Op) (out []Overlap) {
+func Overlaps(s *state.State, ops []intent.Op) (out []Overlap) {
 	for _, o := range s.RolloutsAt(intent.PathsOf(ops)...) {
 		if overlap := overlapWith(s, o, ops); len(overlap.Repeated)+len(overlap.Withdrawing)+len(overlap.Overriding) > 0 {
 			out = append(out, overlap)
@@ -34,7 +34,7 @@ func Overlaps(s *state.Set, ops []intent.Op) (out []Overlap) {
 	return out
 }
 
-func overlapWith(s *state.Set, rollout *intent.Object, ops []intent.Op) Overlap {
+func overlapWith(s *state.State, rollout *intent.Object, ops []intent.Op) Overlap {
 	out, r := Overlap{Rollout: rollout}, rollout.Spec.(*intent.RolloutSpec)
 	byPath := map[intent.Path][]int{}
 	for i, op := range ops {
@@ -79,7 +79,7 @@ func covers(op intent.Op, p intent.Path) bool {
 }
 
 // hasContent reports whether the object of an operation exists with the same content.
-func hasContent(s *state.Set, op intent.Op) bool {
+func hasContent(s *state.State, op intent.Op) bool {
 	if s.Get(op.Path) == nil || op.Object == nil {
 		return false
 	}
@@ -150,7 +150,7 @@ func (tx *txn) amendRollout(c Command, o Overlap) error {
 
 // opsAfterDeletions returns the operations of a rollout without some objects that they create. s has
 // the rollout's change. The deletions have their usual side effects, so that they admit no further caller.
-func opsAfterDeletions(s *state.Set, ops, deletions []intent.Op) []intent.Op {
+func opsAfterDeletions(s *state.State, ops, deletions []intent.Op) []intent.Op {
 	out, trial := slices.Clone(ops), begin(s, s.Time())
 	if trial.transact(deletions, nil, &Result{}) != nil {
 		return nil // the rest needs these objects, and a revocation must not fail for that
@@ -193,7 +193,7 @@ func (tx *txn) amendRollouts(c Command, overlaps []Overlap) error {
 }
 
 // rolloutThatCreates returns the active rollout that alone has an object, or nil.
-func rolloutThatCreates(s *state.Set, p intent.Path) *intent.Object {
+func rolloutThatCreates(s *state.State, p intent.Path) *intent.Object {
 	for _, o := range s.RolloutsAt(p) {
 		if s.Get(p) == nil && slices.ContainsFunc(o.Spec.(*intent.RolloutSpec).Ops, func(op intent.Op) bool { return op.Path == p && op.Object != nil }) {
 			return o

@@ -22,7 +22,7 @@ var smallRange = netip.MustParsePrefix("10.9.0.0/30")
 // restore an earlier set.
 func TestApplyProperties(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
-		one, two := seededSet(rt), seededSet(rt)
+		one, two := seededState(rt), seededState(rt)
 
 		apply := func(c write) error {
 			if rapid.IntRange(0, 4).Draw(rt, "restart") == 0 {
@@ -68,7 +68,7 @@ func TestApplyProperties(t *testing.T) {
 }
 
 // checkResult checks that the result of Apply lists the changes of the command.
-func checkResult(t *rapid.T, base, next *state.Set, c Command, r Result, err error) {
+func checkResult(t *rapid.T, base, next *state.State, c Command, r Result, err error) {
 	switch {
 	case err != nil:
 		if next != base || r.Revision != base.Revision() || len(r.Changes) > 0 {
@@ -131,8 +131,8 @@ func checkResult(t *rapid.T, base, next *state.Set, c Command, r Result, err err
 	}
 }
 
-// seededSet returns a set with the clusters and groups that the random commands refer to.
-func seededSet(t testingT) *state.Set {
+// seededState returns a set with the clusters and groups that the random commands refer to.
+func seededState(t testingT) *state.State {
 	t.Helper()
 	var ops []intent.Op
 	for _, c := range someClusters {
@@ -141,46 +141,46 @@ func seededSet(t testingT) *state.Set {
 	for _, g := range someGroups {
 		ops = append(ops, putOp(lengthen("G/"+g), &intent.GroupSpec{Namespace: "x"}, nil), putOp(lengthen("G/"+g+"/T/t"), &intent.TrafficGroupSpec{}, nil))
 	}
-	return mustApply(t, state.NewSet(), transaction(ops...))
+	return mustApply(t, state.New(), transaction(ops...))
 }
 
 // TestConcurrentApply builds on a chain of sets as the log does, while previews
 // build on each of them and readers read them all. It is for the race detector.
 func TestConcurrentApply(t *testing.T) {
-	s := seededSet(t)
-	inbound := func(name string) Command {
-		spec := &intent.InboundSpec{App: "x", AppLabel: "app=x", ServiceName: name, Port: 80, Protocol: "HTTP"}
+	s := seededState(t)
+	service := func(name string) Command {
+		spec := &intent.ServiceSpec{App: "x", AppLabel: "app=x", ServiceName: name, Port: 80, Protocol: "HTTP"}
 		return Command{Kind: Transact, ID: name, Ops: []intent.Op{putOp(lengthen("G/web/T/t/I/"+name), spec, nil)}}
 	}
 	var wg sync.WaitGroup
-	sets := []*state.Set{s}
+	states := []*state.State{s}
 	for i := range 50 {
-		next := mustApply(t, s, inbound(fmt.Sprint("in-", i)))
-		sets = append(sets, next) // shares its inbounds with the one after it
+		next := mustApply(t, s, service(fmt.Sprint("in-", i)))
+		states = append(states, next) // shares its services with the one after it
 		s = mustApply(t, next, Command{Kind: Acknowledge, Acknowledgments: []intent.ClusterStatus{{Cluster: intent.ClusterPath("acme", "a"), Types: map[string]intent.Acknowledgment{fmt.Sprint(i): {Version: "v"}}}}})
-		sets = append(sets, s)
-		for _, old := range sets[max(0, len(sets)-4):] {
-			count := old.Len(intent.KindInbound)
+		states = append(states, s)
+		for _, old := range states[max(0, len(states)-4):] {
+			count := old.Len(intent.KindService)
 			for preview := range 2 {
 				wg.Go(func() {
 					for name := range []string{"p", "q"} {
-						next, _, err := Apply(old, inbound(fmt.Sprintf("preview-%d-%d", preview, name)))
-						if err != nil || next.Len(intent.KindInbound) != count+1 {
-							t.Errorf("preview: %d inbounds, %v", next.Len(intent.KindInbound), err)
+						next, _, err := Apply(old, service(fmt.Sprintf("preview-%d-%d", preview, name)))
+						if err != nil || next.Len(intent.KindService) != count+1 {
+							t.Errorf("preview: %d inbounds, %v", next.Len(intent.KindService), err)
 						}
 					}
 				})
 			}
 			wg.Go(func() {
-				if earlier, _ := old.AsOf(1); earlier.Len(intent.KindInbound) != 0 || old.Len(intent.KindInbound) != count {
-					t.Errorf("%d inbounds at first, %d of %d after that", earlier.Len(intent.KindInbound), old.Len(intent.KindInbound), count)
+				if earlier, _ := old.AsOf(1); earlier.Len(intent.KindService) != 0 || old.Len(intent.KindService) != count {
+					t.Errorf("%d inbounds at first, %d of %d after that", earlier.Len(intent.KindService), old.Len(intent.KindService), count)
 				}
 			})
 			wg.Go(func() {
-				if n := len(slices.Collect(old.List(intent.KindInbound, ""))); n != count {
+				if n := len(slices.Collect(old.List(intent.KindService, ""))); n != count {
 					t.Errorf("%d inbounds, then %d", count, n)
 				}
-				for o := range old.List(intent.KindInbound, "") {
+				for o := range old.List(intent.KindService, "") {
 					if !old.VIP(old.Host(o)).V4.IsValid() {
 						t.Errorf("%s has no address", o.Path)
 					}

@@ -35,7 +35,7 @@ func TestSetQueries(t *testing.T) {
 		return &intent.GroupSpec{Namespace: ns, Placements: placements}
 	}
 	web := &intent.GroupRef{Project: "p", CompositeApp: "a", Version: "v1", Group: "web"}
-	s := mustApply(t, state.NewSet(), transaction(
+	s := mustApply(t, state.New(), transaction(
 		putOp(lengthen("C/acme/c"), &intent.ClusterSpec{}, labels("prod")), putOp(lengthen("C/acme/a"), &intent.ClusterSpec{}, labels("prod")),
 		putOp(lengthen("C/acme/b"), &intent.ClusterSpec{}, labels("test")), putOp(lengthen("C/acme/d"), &intent.ClusterSpec{}, nil),
 		putOp(lengthen("G/web"), group("shop",
@@ -43,24 +43,24 @@ func TestSetQueries(t *testing.T) {
 			intent.Placement{App: "front", Clusters: []intent.ClusterRef{{ClusterProvider: "acme", Cluster: "b"}}}), nil),
 		putOp(lengthen("G/web-1"), group("pay", intent.Placement{App: "front", Selector: &intent.Selector{MatchLabels: map[string]string{"env": "test"}}}), nil),
 		putOp(lengthen("G/web/T/t"), &intent.TrafficGroupSpec{}, nil), putOp(lengthen("G/web-1/T/t"), &intent.TrafficGroupSpec{}, nil),
-		putOp(lengthen("G/web/T/t/I/cart"), &intent.InboundSpec{App: "cart", ServiceName: "cart", Port: 80, Protocol: "HTTP", Ports: []intent.ServicePort{{Port: 9, Protocol: "TCP"}, {Name: "x", Port: 10}}}, nil),
-		putOp(lengthen("G/web/T/t/I/cart-2"), &intent.InboundSpec{App: "none", ServiceName: "cart-2", Protocol: "TCP"}, nil),
-		putOp(lengthen("G/web-1/T/t/I/pay"), &intent.InboundSpec{App: "front", ServiceName: "pay", GlobalName: "pay.example"}, nil),
+		putOp(lengthen("G/web/T/t/I/cart"), &intent.ServiceSpec{App: "cart", ServiceName: "cart", Port: 80, Protocol: "HTTP", Ports: []intent.ServicePort{{Port: 9, Protocol: "TCP"}, {Name: "x", Port: 10}}}, nil),
+		putOp(lengthen("G/web/T/t/I/cart-2"), &intent.ServiceSpec{App: "none", ServiceName: "cart-2", Protocol: "TCP"}, nil),
+		putOp(lengthen("G/web-1/T/t/I/pay"), &intent.ServiceSpec{App: "front", ServiceName: "pay", GlobalName: "pay.example"}, nil),
 		putOp(lengthen("G/web/T/t/I/cart/K/front"), &intent.ClientSpec{App: "front"}, nil),
 		putOp(lengthen("G/web-1/T/t/I/pay/K/front"), &intent.ClientSpec{App: "front", Group: web}, nil),
-		putOp(lengthen("G/web/T/t/X/one"), &intent.IstioResourceSpec{Clusters: intent.ClusterChoice{Selector: &intent.Selector{MatchLabels: map[string]string{"env": "test"}}}, Resource: intent.KubernetesObject{Kind: "Gateway"}}, nil),
-		putOp(lengthen("G/web/T/t/X/two"), &intent.IstioResourceSpec{Clusters: intent.ClusterChoice{Clusters: []intent.ClusterRef{{ClusterProvider: "acme", Cluster: "a"}}}, Resource: intent.KubernetesObject{Kind: "Gateway", Metadata: intent.KubernetesMetadata{Name: "g", Namespace: "other"}}}, nil),
+		putOp(lengthen("G/web/T/t/X/one"), &intent.IstioResourceSpec{Clusters: intent.ClusterSelector{Selector: &intent.Selector{MatchLabels: map[string]string{"env": "test"}}}, Resource: intent.KubernetesObject{Kind: "Gateway"}}, nil),
+		putOp(lengthen("G/web/T/t/X/two"), &intent.IstioResourceSpec{Clusters: intent.ClusterSelector{Clusters: []intent.ClusterRef{{ClusterProvider: "acme", Cluster: "a"}}}, Resource: intent.KubernetesObject{Kind: "Gateway", Metadata: intent.KubernetesMetadata{Name: "g", Namespace: "other"}}}, nil),
 	))
 	object := func(o *intent.Object) intent.Path { return o.Path }
 	self := func(p intent.Path) intent.Path { return p }
 	paths := func(list []intent.Path) string { return short(slices.Values(list), self) }
 	get := func(shortPath string) *intent.Object { return s.Get(lengthen(shortPath)) }
 	cart := get("G/web/T/t/I/cart")
-	cartSpec := cart.Spec.(*intent.InboundSpec)
+	cartSpec := cart.Spec.(*intent.ServiceSpec)
 	for question, answer := range map[string][2]string{
 		"all clusters":             {short(s.List(intent.KindCluster, ""), object), "C/acme/a C/acme/b C/acme/c C/acme/d"},
-		"a collection":             {short(s.List(intent.KindInbound, "G/web/T/t"), object), ""},
-		"a group's inbounds":       {short(s.List(intent.KindInbound, lengthen("G/web")), object), "G/web/T/t/I/cart G/web/T/t/I/cart-2"},
+		"a collection":             {short(s.List(intent.KindService, "G/web/T/t"), object), ""},
+		"a group's inbounds":       {short(s.List(intent.KindService, lengthen("G/web")), object), "G/web/T/t/I/cart G/web/T/t/I/cart-2"},
 		"a page":                   {short(s.ListAfter(intent.KindCluster, "", lengthen("C/acme/b")), object), "C/acme/c C/acme/d"},
 		"after a missing path":     {short(s.ListAfter(intent.KindCluster, "", lengthen("C/acme/aa")), object), "C/acme/b C/acme/c C/acme/d"},
 		"children":                 {short(s.Children(lengthen("G/web")), object), "G/web/T/t G/web/T/t/I/cart G/web/T/t/I/cart-2 G/web/T/t/I/cart/K/front G/web/T/t/X/one G/web/T/t/X/two"},
@@ -76,7 +76,7 @@ func TestSetQueries(t *testing.T) {
 		"host":                     {s.Host(cart) + " " + s.Host(get("G/web-1/T/t/I/pay")), "cart.shop.mesh.internal pay.example"},
 		"resource namespace":       {s.ResourceNamespace(get("G/web/T/t/X/one")) + " " + s.ResourceNamespace(get("G/web/T/t/X/two")), "shop other"},
 		"ports":                    {cartSpec.AllPorts()[0].Name + " " + cartSpec.AllPorts()[1].Name + " " + cartSpec.AllPorts()[2].Name, "http-80 tcp-9 x"},
-		"TLS":                      {cartSpec.TLSMode() + " " + (&intent.InboundSpec{Management: &intent.Management{TLSType: intent.TLSNone}}).TLSMode(), "MUTUAL NONE"},
+		"TLS":                      {cartSpec.TLSMode() + " " + (&intent.ServiceSpec{Management: &intent.Management{TLSType: intent.TLSNone}}).TLSMode(), "MUTUAL NONE"},
 		"cluster name":             {lengthen("C/acme/a").ClusterName() + cart.Path.ClusterName(), "acme/a"},
 		"unknown VIP":              {s.VIP("x").V4.String(), "invalid IP"},
 	} {
@@ -84,7 +84,7 @@ func TestSetQueries(t *testing.T) {
 			t.Errorf("%s (-want +got):\n%s", question, diff)
 		}
 	}
-	if !cartSpec.IsHTTP() || get("G/web/T/t/I/cart-2").Spec.(*intent.InboundSpec).IsHTTP() {
+	if !cartSpec.IsHTTP() || get("G/web/T/t/I/cart-2").Spec.(*intent.ServiceSpec).IsHTTP() {
 		t.Error("IsHTTP is wrong")
 	}
 	for range s.Children(lengthen("G/web")) {

@@ -22,7 +22,7 @@ var (
 // randomPath draws the path of an object with these names.
 func randomPath(t *rapid.T) intent.Path {
 	pick := func(names []string) string { return rapid.SampledFrom(names).Draw(t, "name") }
-	kind := rapid.SampledFrom([]intent.Kind{intent.KindCluster, intent.KindLogicalCloud, intent.KindGroup, intent.KindGroup, intent.KindTrafficGroup, intent.KindInbound, intent.KindInbound, intent.KindClient, intent.KindAccessPoint, intent.KindRoutingRule, intent.KindIstioResource, intent.KindRoleBinding}).Draw(t, "kind")
+	kind := rapid.SampledFrom([]intent.Kind{intent.KindCluster, intent.KindLogicalCloud, intent.KindGroup, intent.KindGroup, intent.KindTrafficGroup, intent.KindService, intent.KindService, intent.KindClient, intent.KindAccessPoint, intent.KindRoutingRule, intent.KindIstioResource, intent.KindRoleBinding}).Draw(t, "kind")
 	tg := "G/" + pick(someGroups) + "/T/t"
 	switch kind {
 	case intent.KindCluster:
@@ -35,7 +35,7 @@ func randomPath(t *rapid.T) intent.Path {
 		return lengthen("G/" + pick(someGroups))
 	case intent.KindTrafficGroup:
 		return lengthen(tg)
-	case intent.KindInbound:
+	case intent.KindService:
 		return lengthen(tg + "/I/" + pick(someNames))
 	case intent.KindClient:
 		return lengthen(tg + "/I/" + pick(someNames) + "/K/" + pick(someNames))
@@ -49,8 +49,8 @@ func randomPath(t *rapid.T) intent.Path {
 
 // randomSpec draws a legal spec for a path.
 func randomSpec(t *rapid.T, p intent.Path) intent.Spec {
-	choice := func() intent.ClusterChoice {
-		var c intent.ClusterChoice
+	selector := func() intent.ClusterSelector {
+		var c intent.ClusterSelector
 		for _, name := range someClusters {
 			if rapid.Bool().Draw(t, "named") {
 				c.Clusters = append(c.Clusters, intent.ClusterRef{ClusterProvider: "acme", Cluster: name})
@@ -84,12 +84,12 @@ func randomSpec(t *rapid.T, p intent.Path) intent.Spec {
 			g.LogicalCloud, g.Namespace = name("logical cloud"), rapid.SampledFrom([]string{"", "x"}).Draw(t, "own namespace")
 		}
 		for _, app := range someNames {
-			c := choice()
+			c := selector()
 			g.Placements = append(g.Placements, intent.Placement{App: app, Clusters: c.Clusters, Selector: c.Selector})
 		}
 		return g
-	case intent.KindInbound:
-		in := &intent.InboundSpec{App: name("app"), AppLabel: "app=x", ServiceName: name("service"), Port: 80, Protocol: "HTTP"}
+	case intent.KindService:
+		in := &intent.ServiceSpec{App: name("app"), AppLabel: "app=x", ServiceName: name("service"), Port: 80, Protocol: "HTTP"}
 		if rapid.IntRange(0, 3).Draw(t, "protocol") == 0 {
 			in.Protocol = "TCP"
 		}
@@ -129,7 +129,7 @@ func randomSpec(t *rapid.T, p intent.Path) intent.Spec {
 		}
 		return r
 	case intent.KindIstioResource:
-		r := &intent.IstioResourceSpec{Clusters: choice()}
+		r := &intent.IstioResourceSpec{Clusters: selector()}
 		r.Resource = intent.KubernetesObject{
 			APIVersion: "networking.istio.io/v1", Kind: rapid.SampledFrom([]string{"ServiceEntry", "VirtualService"}).Draw(t, "raw kind"),
 			Metadata: intent.KubernetesMetadata{Name: name("raw")}, Spec: []byte(`{"hosts":["` + name("host") + `.example"]}`),
@@ -164,9 +164,9 @@ func randomOp(t *rapid.T) intent.Op {
 // randomState draws a legal state of an object.
 func randomState(t *rapid.T, p intent.Path) *intent.ObjectState {
 	s := &intent.ObjectState{CreatedAt: time.Unix(rapid.Int64Range(0, 9).Draw(t, "created"), 0)}
-	if p.Kind() == intent.KindInbound {
+	if p.Kind() == intent.KindService {
 		n := uint32(rapid.IntRange(1, 3).Draw(t, "address"))
-		s.VirtualAddresses = new(state.NewSet().VIPAt(n))
+		s.VirtualAddresses = new(state.New().VIPAt(n))
 	}
 	return s
 }
@@ -211,7 +211,7 @@ func randomLease(t *rapid.T) *intent.Lease {
 // accepted for the property tests to reach interesting sets.
 func TestRandomCommandsAreAccepted(t *testing.T) {
 	const count = 200
-	s, accepted := seededSet(t), 0
+	s, accepted := seededState(t), 0
 	for seed := range count {
 		if next, _, err := rapid.Custom(randomCommand).Example(seed).apply(t, s); err == nil {
 			s = next

@@ -12,18 +12,18 @@ import (
 
 // Beyond these limits routes go at once, and the warnings of the write say whose calls may fail.
 const (
-	maxRetentionsOfPods = 32
-	maxRetainedClusters = 1000 // in each list of a retention
+	maxDrainingRoutesOfPods = 32
+	maxRetainedClusters     = 1000 // in each list of a draining route
 )
 
-// retainRoutes makes the retentions for the routes that the command removes.
+// retainRoutes makes the draining routes for the routes that the command removes.
 func (tx *txn) retainRoutes(c Command) {
 	if !tx.next.HasAcknowledgments("") {
 		return
 	}
-	var all []*intent.RetentionSpec
+	var all []*intent.DrainingRouteSpec
 	changes := tx.Changes()
-	if c.Kind != ControlRollout { // a rollout that succeeds has had its retentions from its start
+	if c.Kind != ControlRollout { // a rollout that succeeds has had its draining routes from its start
 		all = findRemovedRoutes(tx.base, tx.next, changes)
 	}
 	for _, change := range changes {
@@ -33,15 +33,15 @@ func (tx *txn) retainRoutes(c Command) {
 	}
 	for _, r := range all {
 		earlier := slices.Collect(tx.next.Lookup(state.ByRetainedPods, r.Pods.Key()))
-		if p := intent.RetentionPath(tx.revision, r); len(earlier) < maxRetentionsOfPods {
+		if p := intent.DrainingRoutePath(tx.revision, r); len(earlier) < maxDrainingRoutesOfPods {
 			tx.put(intent.Op{Path: p, Object: &intent.Object{Metadata: intent.Metadata{Name: p.Name()}, Spec: r}}, tx.next.Get(p))
 		}
 	}
 }
 
-// routesRemovedByRollout returns the retentions for a rollout that starts, or whose clusters lose some or all of its
+// routesRemovedByRollout returns the draining routes for a rollout that starts, or whose clusters lose some or all of its
 // change. They are stored for all clusters, and add nothing where the routes exist anyway.
-func (tx *txn) routesRemovedByRollout(c state.Change) (out []*intent.RetentionSpec) {
+func (tx *txn) routesRemovedByRollout(c state.Change) (out []*intent.DrainingRouteSpec) {
 	var was, is intent.RolloutSpec
 	if c.Old != nil {
 		was = *c.Old.Spec.(*intent.RolloutSpec)
@@ -73,45 +73,45 @@ func (tx *txn) routesRemovedByRollout(c state.Change) (out []*intent.RetentionSp
 	return out
 }
 
-// findRemovedRoutes returns a retention for all pods to which changes between two Sets remove routes, if a
+// findRemovedRoutes returns a draining route for all pods to which changes between two States remove routes, if a
 // cluster that has confirmed anything may use these.
-func findRemovedRoutes(old, next *state.Set, changes []state.Change) (out []*intent.RetentionSpec) {
-	inbounds, relabeled := inboundsThatMayLoseRoutes(old, changes)
+func findRemovedRoutes(old, next *state.State, changes []state.Change) (out []*intent.DrainingRouteSpec) {
+	services, relabeled := servicesThatMayLoseRoutes(old, changes)
 	isDone := map[intent.AppPods]bool{}
-	for _, path := range slices.Sorted(maps.Keys(inbounds)) {
+	for _, path := range slices.Sorted(maps.Keys(services)) {
 		pods := old.PodsOf(old.Get(path))
-		if isDone[pods] || len(next.InboundsOfPods(pods)) == 0 {
+		if isDone[pods] || len(next.ServicesOfPods(pods)) == 0 {
 			continue
 		}
 		isDone[pods] = true
-		r := &intent.RetentionSpec{Pods: pods}
+		r := &intent.DrainingRouteSpec{Pods: pods}
 		addRemovedServers(r, old, next, relabeled)
-		for _, was := range old.InboundsOfPods(pods) {
-			if is := next.Successor(old, was); is != nil && next.PodsOf(is) == pods && old.InboundsOfService(was)[0] == was {
+		for _, was := range old.ServicesOfPods(pods) {
+			if is := next.Successor(old, was); is != nil && next.PodsOf(is) == pods && old.IntentsOfService(was)[0] == was {
 				addRemovedNames(r, old, next, was, is)
 			}
 		}
-		if len(r.Servers)+len(r.Services) > 0 && slices.ContainsFunc(next.RetentionCallers(r), next.HasAcknowledgments) {
+		if len(r.Servers)+len(r.Services) > 0 && slices.ContainsFunc(next.DrainingRouteCallers(r), next.HasAcknowledgments) {
 			out = append(out, r)
 		}
 	}
 	return out
 }
 
-// inboundsThatMayLoseRoutes returns the inbounds of a Set whose names, subsets or clusters some changes may
+// servicesThatMayLoseRoutes returns the services of a State whose names, subsets or clusters some changes may
 // alter, and the clusters that get other labels, in path order. A new cluster takes nothing away.
-func inboundsThatMayLoseRoutes(old *state.Set, changes []state.Change) (inbounds map[intent.Path]bool, relabeled []intent.Path) {
-	inbounds = map[intent.Path]bool{}
+func servicesThatMayLoseRoutes(old *state.State, changes []state.Change) (services map[intent.Path]bool, relabeled []intent.Path) {
+	services = map[intent.Path]bool{}
 	addGroup := func(group intent.Path) {
-		for o := range old.List(intent.KindInbound, group) {
-			inbounds[o.Path] = true
+		for o := range old.List(intent.KindService, group) {
+			services[o.Path] = true
 		}
 	}
 	for _, c := range changes {
 		switch kind := c.Path.Kind(); {
 		case c.Old == nil:
-		case kind == intent.KindInbound, kind == intent.KindRoutingRule:
-			inbounds[c.Path.Inbound()] = true
+		case kind == intent.KindService, kind == intent.KindRoutingRule:
+			services[c.Path.Service()] = true
 		case c.New == nil:
 		case kind == intent.KindGroup && !samePlacement(c.Old.Spec.(*intent.GroupSpec), c.New.Spec.(*intent.GroupSpec)):
 			addGroup(c.Path)
@@ -123,11 +123,11 @@ func inboundsThatMayLoseRoutes(old *state.Set, changes []state.Change) (inbounds
 		}
 	}
 	slices.Sort(relabeled)
-	return inbounds, relabeled
+	return services, relabeled
 }
 
 // addRemovedServers adds the clusters that the app leaves, and the callers that get an instance of their own.
-func addRemovedServers(r *intent.RetentionSpec, old, next *state.Set, relabeled []intent.Path) {
+func addRemovedServers(r *intent.DrainingRouteSpec, old, next *state.State, relabeled []intent.Path) {
 	was, is := old.Placement(r.Pods.Group, r.Pods.App), next.Placement(r.Pods.Group, r.Pods.App)
 	candidates := relabeled
 	if !reflect.DeepEqual(was, is) {
@@ -146,9 +146,9 @@ func addRemovedServers(r *intent.RetentionSpec, old, next *state.Set, relabeled 
 			added = append(added, cluster)
 		}
 	}
-	for _, inbound := range old.InboundsOfPods(r.Pods) {
-		if len(added) > 0 && old.Reach(inbound).Scope() == intent.ScopeDefault {
-			for client := range old.List(intent.KindClient, inbound.Path) {
+	for _, service := range old.ServicesOfPods(r.Pods) {
+		if len(added) > 0 && old.Visibility(service).Scope() == intent.ScopeDefault {
+			for client := range old.List(intent.KindClient, service.Path) {
 				r.Callers = state.UniteClusters(r.Callers, state.CommonClusters(added, old.ClientClusters(client)))
 			}
 		}
@@ -156,7 +156,7 @@ func addRemovedServers(r *intent.RetentionSpec, old, next *state.Set, relabeled 
 	if len(r.Callers) > 0 {
 		all := old.SelectClusters(was)
 		for p := range old.Lookup(state.ByRetainedPods, r.Pods.Key()) { // the callers may lack earlier moves, too
-			all = state.UniteClusters(all, old.FormerServers(old.Get(p).Spec.(*intent.RetentionSpec)))
+			all = state.UniteClusters(all, old.FormerServers(old.Get(p).Spec.(*intent.DrainingRouteSpec)))
 		}
 		if len(all) > 0 && max(len(all), len(r.Callers)) <= maxRetainedClusters {
 			r.Servers = slices.Clone(all)
@@ -169,14 +169,14 @@ func addRemovedServers(r *intent.RetentionSpec, old, next *state.Set, relabeled 
 	}
 }
 
-// addRemovedNames adds the global name, the ports and the subsets that the service of an inbound loses.
-func addRemovedNames(r *intent.RetentionSpec, old, next *state.Set, was, is *intent.Object) {
-	spec := intent.ServiceSpec(next.InboundsOfService(is))
+// addRemovedNames adds the global name, the ports and the subsets that the service of a service intent loses.
+func addRemovedNames(r *intent.DrainingRouteSpec, old, next *state.State, was, is *intent.Object) {
+	spec := intent.MergeServiceSpecs(next.IntentsOfService(is))
 	service := intent.RetainedService{Name: spec.ServiceName}
 	if host := old.Host(was); next.CanRetainHost(is, host) {
 		service.Host = host
 	}
-	for _, port := range intent.ServiceSpec(old.InboundsOfService(was)).AllPorts() {
+	for _, port := range intent.MergeServiceSpecs(old.IntentsOfService(was)).AllPorts() {
 		if spec.CanRetainPort(port) {
 			service.Ports = append(service.Ports, port)
 		}
@@ -192,12 +192,12 @@ func addRemovedNames(r *intent.RetentionSpec, old, next *state.Set, was, is *int
 	}
 }
 
-// subsetsOf returns the subsets that callers of an inbound's service may ask for.
-func subsetsOf(s *state.Set, inbound *intent.Object) []intent.Subset {
-	spec := intent.ServiceSpec(s.InboundsOfService(inbound))
+// subsetsOf returns the subsets that callers of a service intent's service may ask for.
+func subsetsOf(s *state.State, service *intent.Object) []intent.Subset {
+	spec := intent.MergeServiceSpecs(s.IntentsOfService(service))
 	hasWeights := spec.HasLocality() && spec.TrafficPolicy.Locality.Mode == "weighted"
 	out := (&intent.RoutingRuleSpec{}).Subsets(hasWeights)
-	for rule := range s.RulesOfService(inbound) {
+	for rule := range s.RulesOfService(service) {
 		out = append(out, rule.Spec.(*intent.RoutingRuleSpec).Subsets(hasWeights)...)
 	}
 	return out

@@ -23,7 +23,7 @@ func (tx *txn) restore(c Command) error {
 	if !r.isInPlace {
 		tx.Fork(backup)
 		tx.revision = tx.next.Revision()
-		tx.SetRetiredAuthorities(mergeRetired(tx.base.RetiredAuthorities(), backup.RetiredAuthorities()))
+		tx.SetRetiredCAs(mergeRetired(tx.base.RetiredCAs(), backup.RetiredCAs()))
 	}
 
 	for _, kind := range slices.Backward(intent.AllKinds) { // children before parents
@@ -60,7 +60,7 @@ func (tx *txn) restore(c Command) error {
 }
 
 // validateBackup returns an [intent.Error] if the backup can't be restored to s.
-func validateBackup(s *state.Set, backup *state.Set) error {
+func validateBackup(s *state.State, backup *state.State) error {
 	if backup.Format() > s.Format() {
 		return intent.Errorf(intent.Conflict, "the backup has format %d, and this store is at %d: try again when all of its members run a release that supports it", backup.Format(), s.Format())
 	}
@@ -74,8 +74,8 @@ func validateBackup(s *state.Set, backup *state.Set) error {
 // A restorer writes the objects of one backup.
 type restorer struct {
 	*txn
-	backup    *state.Set
-	isInPlace bool // see [state.Set.Continues]
+	backup    *state.State
+	isInPlace bool // see [state.State.Continues]
 }
 
 // restores reports whether the backup decides on an object. own is the store's version, or nil.
@@ -83,9 +83,9 @@ func (r restorer) restores(kind intent.Kind, own *intent.Object) bool {
 	switch kind {
 	case intent.KindSharedToken, intent.KindJoinRequest: // they may have been revoked or denied since
 		return false
-	case intent.KindRoleBinding, intent.KindProject, intent.KindRollout, intent.KindRetention:
+	case intent.KindRoleBinding, intent.KindProject, intent.KindRollout, intent.KindDrainingRoute:
 		return !r.isInPlace
-	case intent.KindKeySet, intent.KindAgentAuthority: // their keys may have been replaced since
+	case intent.KindKeySet, intent.KindAgentCA: // their keys may have been replaced since
 		return !r.isInPlace || own == nil
 	}
 	return true
@@ -94,7 +94,7 @@ func (r restorer) restores(kind intent.Kind, own *intent.Object) bool {
 // deletes reports whether the restore deletes one of the store's objects.
 func (r restorer) deletes(own *intent.Object) bool {
 	switch own.Kind() {
-	case intent.KindAgentAuthority, intent.KindRetention: // connected clusters still rely on them
+	case intent.KindAgentCA, intent.KindDrainingRoute: // connected clusters still rely on them
 		return false
 	case intent.KindAgent:
 		return r.deletes(r.base.Get(own.Path.Parent()))

@@ -19,7 +19,7 @@ func TestRestoreIntoNewStore(t *testing.T) {
 	for _, network := range []string{"n1", "n2"} {
 		old = mustApply(t, old, Command{Kind: Transact, By: "ann", Ops: []intent.Op{putOp(p, &intent.ClusterSpec{Network: network}, nil)}})
 	}
-	s, r, err := Apply(state.NewSet(), restoreOf(t, old))
+	s, r, err := Apply(state.New(), restoreOf(t, old))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -46,7 +46,7 @@ func TestRestoreInPlace(t *testing.T) {
 		return putOp(intent.Path("/v2/role-bindings/"+user), &intent.RoleBindingSpec{Role: intent.Admin, Subjects: []intent.Subject{{User: user}}}, nil)
 	}
 	moved := serviceOp("moved")
-	backup := mustApply(t, inAnotherStore(t, seededSet(t), "store"),
+	backup := mustApply(t, inAnotherStore(t, seededState(t), "store"),
 		transaction(admin("ann"), putOp(project, &intent.ProjectSpec{Namespaces: []string{"x", "y"}}, nil), moved, serviceOp("old")))
 
 	moved.State = &intent.ObjectState{VirtualAddresses: new(backup.VIPAt(1))}

@@ -8,8 +8,8 @@ import (
 )
 
 // OpsToRestore returns the operations that revert a group, and everything below it, to an
-// earlier Set. A host that exists keeps its virtual addresses.
-func OpsToRestore(s *state.Set, earlier *state.Set, group intent.Path) []intent.Op {
+// earlier State. A host that exists keeps its virtual addresses.
+func OpsToRestore(s *state.State, earlier *state.State, group intent.Path) []intent.Op {
 	ops := opsToRestore(s, earlier, group)
 	for _, p := range limitedBy(s, ops) {
 		ops = append(ops, intent.Op{Method: intent.Put, Path: p, Object: earlier.Get(p)})
@@ -17,7 +17,7 @@ func OpsToRestore(s *state.Set, earlier *state.Set, group intent.Path) []intent.
 	return ops
 }
 
-func opsToRestore(s *state.Set, earlier *state.Set, group intent.Path) (ops []intent.Op) {
+func opsToRestore(s *state.State, earlier *state.State, group intent.Path) (ops []intent.Op) {
 	isDeleted := map[intent.Path]bool{}
 	for _, o := range slices.AppendSeq([]*intent.Object{s.Get(group)}, s.Children(group)) {
 		switch {

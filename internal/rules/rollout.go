@@ -30,10 +30,10 @@ type RolloutControl struct {
 	IfMatch []string // as in an Op
 }
 
-// resolveRollout validates the operations of a rollout against a Set, and returns the rollout with their effect
+// resolveRollout validates the operations of a rollout against a State, and returns the rollout with their effect
 // and the addresses of their hosts. The objects have the same metadata each time.
-func resolveRollout(set *state.Set, p intent.Path, r intent.RolloutSpec) (intent.RolloutSpec, error) {
-	tx := begin(set, set.Time())
+func resolveRollout(st *state.State, p intent.Path, r intent.RolloutSpec) (intent.RolloutSpec, error) {
+	tx := begin(st, st.Time())
 	tx.revision, tx.at, tx.reservedVIPs = intent.RolloutStart(p), time.Time{}, r.ReservedVIPs
 	if err := tx.transact(r.Ops, nil, &Result{}); err != nil {
 		return r, err
@@ -50,9 +50,9 @@ func resolveRollout(set *state.Set, p intent.Path, r intent.RolloutSpec) (intent
 	return r, nil
 }
 
-// checkSameEffect requires that a resolved rollout has the same effect on a Set with the changes of other rollouts.
-func checkSameEffect(set *state.Set, p intent.Path, r intent.RolloutSpec) error {
-	other, err := resolveRollout(set, p, r)
+// checkSameEffect requires that a resolved rollout has the same effect on a State with the changes of other rollouts.
+func checkSameEffect(st *state.State, p intent.Path, r intent.RolloutSpec) error {
+	other, err := resolveRollout(st, p, r)
 	if err == nil && !isSameEncoded(other.Resolved.Ops, r.Resolved.Ops) {
 		err = errors.New("its effect depends on another rollout")
 	}
@@ -82,7 +82,7 @@ func (tx *txn) startRollout(c Command, effects []intent.Effect, diverted map[int
 	if err := tx.transact(ImmediateOps(c.Ops, effects), nil, &Result{}); err != nil {
 		return err
 	}
-	set, p := tx.Snapshot(), intent.RolloutPath(tx.revision)
+	st, p := tx.Snapshot(), intent.RolloutPath(tx.revision)
 
 	r := intent.RolloutSpec{Strategy: c.Rollout.Strategy, Progress: waves.Progress{Steps: c.Rollout.Steps}}
 	for i, op := range c.Ops {
@@ -96,26 +96,26 @@ func (tx *txn) startRollout(c Command, effects []intent.Effect, diverted map[int
 		op.IfMatch, op.IfNoneMatch, op.Prune, op.State = nil, false, false, &kept
 		r.Ops = append(r.Ops, op)
 	}
-	for _, limited := range limitedBy(set, r.Ops) {
+	for _, limited := range limitedBy(st, r.Ops) {
 		if slices.Contains(intent.PathsOf(c.Ops), limited) {
-			r.Ops = append(r.Ops, intent.Op{Method: intent.Put, Path: limited, Object: set.Get(limited)})
+			r.Ops = append(r.Ops, intent.Op{Method: intent.Put, Path: limited, Object: st.Get(limited)})
 		}
 	}
 	if len(r.Ops) == 0 || len(r.Progress.Steps) == 0 {
 		return intent.Errorf(intent.Conflict, "there is nothing to roll out")
 	}
 	r.Projects = intent.ProjectsOf(intent.PathsOf(r.Ops))
-	r.KnownFailures = reportedFailures(set, r.Progress.Steps)
+	r.KnownFailures = reportedFailures(st, r.Progress.Steps)
 	setAuthor(tx.base, &r, c)
 
 	if err := tx.makeRoomForRollout(&r); err != nil {
 		return err
 	}
-	r, err := resolveRollout(set, p, r)
+	r, err := resolveRollout(st, p, r)
 	if err != nil {
 		return err
 	}
-	if err := checkIndependent(set, p, &r); err != nil {
+	if err := checkIndependent(st, p, &r); err != nil {
 		return err
 	}
 	return tx.moveRollout(p, r, waves.Event{Action: waves.Start, By: c.By})
@@ -127,7 +127,7 @@ func canRollOut(p intent.Path, e intent.Effect) bool {
 }
 
 // checkIndependent refuses a new rollout that overlaps or contradicts an active one.
-func checkIndependent(s *state.Set, p intent.Path, r *intent.RolloutSpec) error {
+func checkIndependent(s *state.State, p intent.Path, r *intent.RolloutSpec) error {
 	refuse := func(o *intent.Object) error {
 		if r.Confined && !slices.ContainsFunc(o.Spec.(*intent.RolloutSpec).Projects, r.HasProject) {
 			return errTaken()
@@ -142,13 +142,13 @@ func checkIndependent(s *state.Set, p intent.Path, r *intent.RolloutSpec) error 
 		}
 	}
 	active := s.ActiveRollouts()
-	sets := make([]*state.Set, len(active)) // each has the change of one more rollout
+	states := make([]*state.State, len(active)) // each has the change of one more rollout
 	for i, o := range active {
 		s = s.WithRollout(o)
-		sets[i] = s
+		states[i] = s
 	}
 	isRefused := func(i int) bool {
-		return checkSameEffect(sets[i], p, *r) != nil // its text could name objects of another project
+		return checkSameEffect(states[i], p, *r) != nil // its text could name objects of another project
 	}
 	if len(active) == 0 || !isRefused(len(active)-1) {
 		return nil
@@ -156,13 +156,13 @@ func checkIndependent(s *state.Set, p intent.Path, r *intent.RolloutSpec) error 
 	return refuse(active[sort.Search(len(active)-1, isRefused)])
 }
 
-// errTaken returns the refusal of a tenant's write that contradicts the rollout of others. It names nothing of theirs.
+// errTaken returns the rejection of a tenant's write that contradicts the rollout of others. It names nothing of theirs.
 func errTaken() error {
 	return intent.Errorf(intent.Conflict, "the write claims a name that is taken, or removes an object that is in use: choose another name, try again later, or ask an admin")
 }
 
 // reportedFailures returns the objects that the installers and agents of some clusters complain of.
-func reportedFailures(s *state.Set, steps []waves.Step) map[string]intent.Failures {
+func reportedFailures(s *state.State, steps []waves.Step) map[string]intent.Failures {
 	var out map[string]intent.Failures
 	for _, step := range steps {
 		for _, name := range step.Clusters {
@@ -269,20 +269,20 @@ func (tx *txn) carryRollout(c Command, o *intent.Object, changed []intent.Path) 
 	if i := slices.IndexFunc(changed, old.Writes); i >= 0 && c.Kind == Transact && !isNew { // as a side effect of an operation
 		return fmt.Errorf("both write the %s %s", changed[i].Kind().Noun(), changed[i])
 	}
-	set := tx.Snapshot()
-	r, err := resolveRollout(set, o.Path, *old)
+	st := tx.Snapshot()
+	r, err := resolveRollout(st, o.Path, *old)
 	if err != nil {
 		return err
 	}
 
-	together := set
-	for _, other := range set.ActiveRollouts() {
+	together := st
+	for _, other := range st.ActiveRollouts() {
 		if other.Path == o.Path {
 			break
 		}
 		together = together.WithRollout(other)
 	}
-	if together != set {
+	if together != st {
 		if err := checkSameEffect(together, o.Path, r); err != nil {
 			return err
 		}

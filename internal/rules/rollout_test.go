@@ -15,7 +15,7 @@ import (
 )
 
 // randomRolloutCommand draws a plain write, the start of a rollout, or an action on an active one.
-func randomRolloutCommand(t *rapid.T, s *state.Set) write {
+func randomRolloutCommand(t *rapid.T, s *state.State) write {
 	ops := rapid.Custom(func(t *rapid.T) intent.Op {
 		op := randomOp(t)
 		if rapid.Bool().Draw(t, "in a service") { // so that writes and rollouts often meet
@@ -49,10 +49,10 @@ func TestRolloutDependsOnSelectedClusters(t *testing.T) {
 		placement := intent.Placement{App: "x", Selector: &intent.Selector{MatchLabels: map[string]string{env: "yes"}}}
 		return []intent.Op{
 			putOp(lengthen("G/"+name), &intent.GroupSpec{Namespace: "x", Placements: []intent.Placement{placement}}, nil),
-			putOp(lengthen("G/"+name+"/T/t/I/x"), &intent.InboundSpec{App: "x", AppLabel: "app=x", ServiceName: "x", GlobalName: name + ".example", Port: 80, Protocol: "HTTP"}, nil),
+			putOp(lengthen("G/"+name+"/T/t/I/x"), &intent.ServiceSpec{App: "x", AppLabel: "app=x", ServiceName: "x", GlobalName: name + ".example", Port: 80, Protocol: "HTTP"}, nil),
 		}
 	}
-	s := mustApply(t, seededSet(t), transaction(group("web", "first")...))
+	s := mustApply(t, seededState(t), transaction(group("web", "first")...))
 	start := transaction(group("app", "second")...)
 	start.Rollout = &RolloutPlan{Steps: []waves.Step{{Wave: 1, Clusters: []string{"acme/a"}}}}
 
@@ -76,7 +76,7 @@ func TestRolloutDependsOnSelectedClusters(t *testing.T) {
 }
 
 // checkResolved checks that each active rollout stores the change that its operations would have now.
-func checkResolved(t testingT, s *state.Set) {
+func checkResolved(t testingT, s *state.State) {
 	t.Helper()
 	for _, o := range s.ActiveRollouts() {
 		stored := o.Spec.(*intent.RolloutSpec)
@@ -97,7 +97,7 @@ func TestRolloutKeepsClientLimited(t *testing.T) {
 	client := func(access string) intent.Op { return putOp(p, &intent.ClientSpec{App: "c", Access: access}, nil) }
 	allow := putOp(p+"/access-points/read", &intent.AccessPointSpec{Action: intent.Allow}, nil)
 	plan := &RolloutPlan{Steps: []waves.Step{{Wave: 1, Clusters: []string{"acme/a"}}}}
-	started := mustApply(t, seededSet(t), transaction(serviceOp("x"), client(intent.AccessListed), allow))
+	started := mustApply(t, seededState(t), transaction(serviceOp("x"), client(intent.AccessListed), allow))
 	started = mustApply(t, started, Command{Kind: Transact, Ops: []intent.Op{deleteOp(allow.Path)}, Rollout: plan})
 
 	for name, plan := range map[string]*RolloutPlan{"a plain write": nil, "another rollout": plan} {

@@ -15,7 +15,7 @@ import (
 // once would put clients ahead of their servers. No action leads from a rollback to the change again.
 
 // setAuthor notes the author of a rollout, and the roles that must stay bound to the author.
-func setAuthor(s *state.Set, r *intent.RolloutSpec, c Command) {
+func setAuthor(s *state.State, r *intent.RolloutSpec, c Command) {
 	r.By, r.Confined = c.By, isConfined(s, c)
 	if c.Authorization == nil {
 		return

@@ -23,8 +23,8 @@ func (tx *txn) checkRule(o *intent.Object) error {
 	at := v.In("spec")
 	for i, m := range spec.Match {
 		for j, name := range m.Clients {
-			if tx.next.Get(intent.Path(string(o.Path.Inbound())+"/clients/"+name)) == nil {
-				at.In("match").At(i).In("clients").At(j).Add("client %s does not exist below %s: create it first", name, o.Path.Inbound())
+			if tx.next.Get(intent.Path(string(o.Path.Service())+"/clients/"+name)) == nil {
+				at.In("match").At(i).In("clients").At(j).Add("client %s does not exist below %s: create it first", name, o.Path.Service())
 			}
 		}
 	}
@@ -42,14 +42,14 @@ func (tx *txn) checkRule(o *intent.Object) error {
 	return tx.checkOverlap(o)
 }
 
-// checkMirror requires that calls can be mirrored to an inbound.
+// checkMirror requires that calls can be mirrored to a service.
 func (tx *txn) checkMirror(v *field.Violations, other intent.Path) {
 	switch in := tx.next.Get(other); {
 	case in == nil:
 		v.Add("the inbound intent %s does not exist: create it first", other)
-	case !in.Spec.(*intent.InboundSpec).IsHTTP():
+	case !in.Spec.(*intent.ServiceSpec).IsHTTP():
 		v.Add("%s has no HTTP port, and only HTTP calls are mirrored", other)
-	case !in.Spec.(*intent.InboundSpec).IsInMesh():
+	case !in.Spec.(*intent.ServiceSpec).IsInMesh():
 		v.Add("%s has no mesh (serviceMesh none), so no proxy leads calls to it", other)
 	}
 }
@@ -57,16 +57,16 @@ func (tx *txn) checkMirror(v *field.Violations, other intent.Path) {
 // checkRuleProtocol refuses fields that have no effect for the service. If
 // proxies can't read the protocol, they can only split the connections.
 func (tx *txn) checkRuleProtocol(o *intent.Object) error {
-	in := tx.next.Get(o.Path.Inbound())
-	inbound := in.Spec.(*intent.InboundSpec)
+	in := tx.next.Get(o.Path.Service())
+	service := in.Spec.(*intent.ServiceSpec)
 	var v field.Violations
 	at := v.In("spec")
 	if other := tx.next.Get(o.Spec.(*intent.RoutingRuleSpec).MirrorTarget(o.Path)); other != nil && intent.IsSameService(in, other) {
 		at.In("mirror").In("inbound").Add("%s is the service itself: name a version of it with mirror.version", other.Path.Name())
 	}
-	if inbound.ServiceMesh == "none" {
+	if service.ServiceMesh == "none" {
 		at.Add("the service has no mesh (serviceMesh none), and it takes a proxy to route its calls")
-	} else if !inbound.IsHTTP() {
+	} else if !service.IsHTTP() {
 		spec := reflect.ValueOf(o.Spec).Elem()
 		for i := range spec.NumField() {
 			field, _, _ := strings.Cut(spec.Type().Field(i).Tag.Get("json"), ",")
@@ -82,7 +82,7 @@ func (tx *txn) checkRuleProtocol(o *intent.Object) error {
 // the same priority, because their order would be undefined.
 func (tx *txn) checkOverlap(o *intent.Object) error {
 	spec, keys := o.Spec.(*intent.RoutingRuleSpec), tx.matchKeys(o)
-	for other := range tx.next.RulesOfService(tx.next.Get(o.Path.Inbound())) {
+	for other := range tx.next.RulesOfService(tx.next.Get(o.Path.Service())) {
 		theirs := other.Spec.(*intent.RoutingRuleSpec)
 		if other.Path == o.Path || theirs.Priority != spec.Priority || !slices.Equal(keys, tx.matchKeys(other)) {
 			continue
@@ -109,8 +109,8 @@ func (tx *txn) matchKeys(rule *intent.Object) []string {
 	for i, m := range match {
 		m.Methods = slices.Compact(slices.Sorted(slices.Values(m.Methods)))
 		m.Clients = slices.Compact(slices.Sorted(slices.Values(m.Clients)))
-		for j, name := range m.Clients { // another inbound of the service may have a client of that name
-			m.Clients[j] = string(rule.Path.Inbound()) + "/" + name
+		for j, name := range m.Clients { // another service intent of the service may have a client of that name
+			m.Clients[j] = string(rule.Path.Service()) + "/" + name
 		}
 		headers := map[string]routing.StringMatch{}
 		for name, value := range m.Headers {
@@ -128,8 +128,8 @@ func (tx *txn) matchKeys(rule *intent.Object) []string {
 	return tx.knownMatchKeys[rule]
 }
 
-// checkRoutingRules checks the routing rules of an inbound after a change of
-// the inbound itself, or of anything else that its routes depend on.
+// checkRoutingRules checks the routing rules of a service after a change of
+// the service itself, or of anything else that its routes depend on.
 func (tx *txn) checkRoutingRules(in *intent.Object) error {
 	was := tx.base.Get(in.Path)
 	hasMoved := was != nil && !intent.IsSameService(was, in) // so its rules are new to its service
@@ -145,10 +145,10 @@ func (tx *txn) checkRoutingRules(in *intent.Object) error {
 		}
 	}
 	for rule := range tx.next.MirroredBy(in.Path) {
-		if !in.Spec.(*intent.InboundSpec).IsHTTP() {
+		if !in.Spec.(*intent.ServiceSpec).IsHTTP() {
 			return intent.Errorf(intent.Conflict, "the routing rule %s mirrors calls to it, so it needs an HTTP port", rule)
 		}
-		if !in.Spec.(*intent.InboundSpec).IsInMesh() {
+		if !in.Spec.(*intent.ServiceSpec).IsInMesh() {
 			return intent.Errorf(intent.Conflict, "the routing rule %s mirrors calls to it, so it needs serviceMesh istio", rule)
 		}
 	}
@@ -159,12 +159,12 @@ func (tx *txn) checkRoutingRules(in *intent.Object) error {
 // to.
 func (tx *txn) checkRouteReferences(gone intent.Path) error {
 	switch gone.Kind() {
-	case intent.KindInbound:
+	case intent.KindService:
 		for rule := range tx.next.MirroredBy(gone) {
 			return intent.Errorf(intent.Conflict, "the routing rule %s mirrors calls to this inbound intent: take it out there first", rule)
 		}
 	case intent.KindClient:
-		for rule := range tx.next.RoutingRules(gone.Inbound()) {
+		for rule := range tx.next.RoutingRules(gone.Service()) {
 			for _, m := range rule.Spec.(*intent.RoutingRuleSpec).Match {
 				if slices.Contains(m.Clients, gone.Name()) {
 					return intent.Errorf(intent.Conflict, "the routing rule %s matches calls of this client: take it out there first", rule.Path)

@@ -99,7 +99,7 @@ func checkShape(op intent.Op) error {
 	if p != op.Path {
 		return intent.Errorf(intent.Malformed, "the path must be written %s", p)
 	}
-	if kind == intent.KindRollout || kind == intent.KindRetention && op.Method != intent.Delete {
+	if kind == intent.KindRollout || kind == intent.KindDrainingRoute && op.Method != intent.Delete {
 		return intent.Errorf(intent.Malformed, "a %s is written by the server only", kind.Noun())
 	}
 	switch op.Method {
@@ -155,7 +155,7 @@ func (tx *txn) put(op intent.Op, old *intent.Object) *intent.Object {
 	o := *op.Object
 	o.Path = op.Path
 	defaultAuthorization(&o)
-	keepAuthorityKeys(&o, old)
+	keepCAKeys(&o, old)
 	m := &o.Metadata
 	m.ResourceVersion, m.Generation = "", 0
 	m.CreatedAt, m.UpdatedAt, m.QuarantinedAt = time.Time{}, time.Time{}, time.Time{}
@@ -178,8 +178,8 @@ func (tx *txn) put(op intent.Op, old *intent.Object) *intent.Object {
 	if old == nil && op.Path.Kind() == intent.KindCluster {
 		tx.revokePredecessor(&o)
 	}
-	if op.Path == intent.AgentAuthorityPath {
-		tx.retireAuthorities(old, &o)
+	if op.Path == intent.AgentCAPath {
+		tx.retireCAs(old, &o)
 	}
 	tx.Put(&o)
 	return &o
@@ -221,7 +221,7 @@ func (tx *txn) delete(op intent.Op, old *intent.Object) error {
 	return nil
 }
 
-// maxChildren limits how many objects may be below one inbound or client. All of
+// maxChildren limits how many objects may be below one service or client. All of
 // them are generated anew when one changes, and together they are one object
 // for the proxies.
 var maxChildren = map[intent.Kind]int{intent.KindClient: 1000, intent.KindAccessPoint: 200, intent.KindRoutingRule: 200, intent.KindGenerator: 32}

@@ -15,7 +15,7 @@ import (
 // random order. No object, address or index key may be left.
 func TestDeleteEverything(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
-		s := seededSet(rt)
+		s := seededState(rt)
 		for range rapid.IntRange(1, 25).Draw(rt, "commands") {
 			if next, _, err := randomCommand(rt).apply(rt, s); err == nil {
 				s = next
@@ -43,7 +43,7 @@ func TestDeleteEverything(t *testing.T) {
 	})
 }
 
-func allPaths(s *state.Set) []intent.Path {
+func allPaths(s *state.State) []intent.Path {
 	var out []intent.Path
 	for _, k := range intent.Kinds {
 		for o := range s.List(k, "") {
@@ -53,45 +53,45 @@ func allPaths(s *state.Set) []intent.Path {
 	return out
 }
 
-const inboundAt = intent.Path("/v2/projects/p/composite-apps/c/v1/deployment-intent-groups/g/traffic-group-intents/t/inbound-intents/i")
+const serviceAt = intent.Path("/v2/projects/p/composite-apps/c/v1/deployment-intent-groups/g/traffic-group-intents/t/inbound-intents/i")
 
 // TestChildLimit checks that the number of access points is limited for
 // each client separately.
 func TestChildLimit(t *testing.T) {
-	set, at := state.NewSet(), inboundAt.Group()
+	st, at := state.New(), serviceAt.Group()
 	put := func(p intent.Path, spec string) error {
 		o, err := intent.DecodeObject(p, []byte(`{"metadata":{"name":"`+p.Name()+`"},"spec":`+spec+`}`))
 		if err != nil {
 			t.Fatal(err)
 		}
-		next, _, err := Apply(set, Command{Kind: Transact, Ops: []intent.Op{{Method: intent.Put, Path: p, Object: o}}})
-		set = next
+		next, _, err := Apply(st, Command{Kind: Transact, Ops: []intent.Op{{Method: intent.Put, Path: p, Object: o}}})
+		st = next
 		return err
 	}
 	for _, err := range []error{
 		put(at, `{"namespace":"shop"}`),
 		put(at+"/traffic-group-intents/t", `{}`),
-		put(inboundAt, `{"app":"a","appLabel":"a=b","serviceName":"i","port":80,"protocol":"HTTP"}`),
-		put(inboundAt+"/clients/a", `{"app":"a"}`),
-		put(inboundAt+"/clients/b", `{"app":"b"}`),
+		put(serviceAt, `{"app":"a","appLabel":"a=b","serviceName":"i","port":80,"protocol":"HTTP"}`),
+		put(serviceAt+"/clients/a", `{"app":"a"}`),
+		put(serviceAt+"/clients/b", `{"app":"b"}`),
 	} {
 		if err != nil {
 			t.Fatal(err)
 		}
 	}
 	for i := range 200 {
-		if err := put(inboundAt+intent.Path(fmt.Sprint("/clients/a/access-points/", i)), `{"action":"ALLOW"}`); err != nil {
+		if err := put(serviceAt+intent.Path(fmt.Sprint("/clients/a/access-points/", i)), `{"action":"ALLOW"}`); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if err := put(inboundAt+"/clients/a/access-points/7", `{"action":"DENY"}`); err != nil {
+	if err := put(serviceAt+"/clients/a/access-points/7", `{"action":"DENY"}`); err != nil {
 		t.Errorf("an existing access point can't be replaced: %v", err)
 	}
-	if err := put(inboundAt+"/clients/b/access-points/x", `{"action":"ALLOW"}`); err != nil {
+	if err := put(serviceAt+"/clients/b/access-points/x", `{"action":"ALLOW"}`); err != nil {
 		t.Errorf("another client can't have an access point: %v", err)
 	}
 	want := "200 objects of this kind are below the client already, which is the limit"
-	if err := put(inboundAt+"/clients/a/access-points/x", `{"action":"ALLOW"}`); err == nil || err.(*intent.Error).Detail != want || err.(*intent.Error).Kind != intent.Conflict {
+	if err := put(serviceAt+"/clients/a/access-points/x", `{"action":"ALLOW"}`); err == nil || err.(*intent.Error).Detail != want || err.(*intent.Error).Kind != intent.Conflict {
 		t.Errorf("one access point more than the maximum: %v, want %s", err, want)
 	}
 }

@@ -20,23 +20,23 @@ func conflictError(v *field.Violations, detail string) error {
 // for all operations of a transaction, so one transaction may swap the names of
 // two intents.
 func (tx *txn) validateChanges(ops []intent.Op) error {
-	inbounds, resources := affectedObjects{}, affectedObjects{}
+	services, resources := affectedObjects{}, affectedObjects{}
 	for _, c := range tx.Changes() {
-		if err := tx.validateChange(c, inbounds, resources); err != nil {
+		if err := tx.validateChange(c, services, resources); err != nil {
 			return withOp(err, lastOpOn(ops, c.Path), c.Path)
 		}
 	}
-	for _, p := range slices.Sorted(maps.Keys(inbounds)) {
-		if err := tx.checkInbound(tx.next.Get(p)); err != nil {
-			return inbounds.attribute(err, ops, p)
+	for _, p := range slices.Sorted(maps.Keys(services)) {
+		if err := tx.checkService(tx.next.Get(p)); err != nil {
+			return services.attribute(err, ops, p)
 		}
 	}
 	for _, p := range slices.Sorted(maps.Keys(resources)) {
-		if err := tx.checkOutboundOrResource(tx.next.Get(p)); err != nil {
+		if err := tx.checkExternalServiceOrResource(tx.next.Get(p)); err != nil {
 			return resources.attribute(err, ops, p)
 		}
 	}
-	affected := inbounds
+	affected := services
 	maps.Copy(affected, resources)
 	if p, err := tx.allocateVIPs(); err != nil {
 		return affected.attribute(err, ops, p)
@@ -82,7 +82,7 @@ func lastOpOn(ops []intent.Op, p intent.Path) int {
 
 // validateChange checks the references from and to one changed object. It also
 // collects the objects whose names or routes the change may affect.
-func (tx *txn) validateChange(c state.Change, inbounds, resources affectedObjects) error {
+func (tx *txn) validateChange(c state.Change, services, resources affectedObjects) error {
 	if c.New == nil {
 		return tx.checkUnreferenced(c)
 	}
@@ -91,16 +91,16 @@ func (tx *txn) validateChange(c state.Change, inbounds, resources affectedObject
 		return tx.checkAuthorities(c.New, spec)
 	case *intent.GroupSpec:
 		if c.Old == nil || !samePlacement(c.Old.Spec.(*intent.GroupSpec), spec) {
-			tx.addAffected(c.New, c.Path, inbounds, resources)
+			tx.addAffected(c.New, c.Path, services, resources)
 		}
 		return tx.checkGroup(c, spec)
 	case *intent.LogicalCloudSpec:
 		return tx.checkGroupsOfCloud(c.New, spec)
-	case *intent.InboundSpec:
-		inbounds.add(c.Path, c.Path)
+	case *intent.ServiceSpec:
+		services.add(c.Path, c.Path)
 		return tx.checkIssuers(c.New, spec)
 	case *intent.RoutingRuleSpec:
-		inbounds.add(c.Path.Inbound(), c.Path)
+		services.add(c.Path.Service(), c.Path)
 		return tx.checkRule(c.New)
 	case *intent.AccessPointSpec:
 		return tx.checkUsers(c.New, spec)
@@ -110,15 +110,15 @@ func (tx *txn) validateChange(c state.Change, inbounds, resources affectedObject
 			v.In("spec").In("group").Add("%s does not exist", spec.Group.Path())
 			return conflictError(&v, "the client's group does not exist: create it first")
 		}
-		inbounds.add(c.Path.Inbound(), c.Path)
+		services.add(c.Path.Service(), c.Path)
 	case *intent.IstioResourceSpec:
 		var v field.Violations
 		tx.checkClusters(c.Path, v.In("spec").In("clusters").In("clusters"), spec.Clusters.Clusters)
 		if err := conflictError(&v, "it names a cluster that does not exist: register it first"); err != nil {
 			return err
 		}
-		tx.addAffected(c.New, c.Path, inbounds, resources)
-	case *intent.OutboundSpec:
+		tx.addAffected(c.New, c.Path, services, resources)
+	case *intent.ExternalServiceSpec:
 		resources.add(c.Path, c.Path)
 	case *intent.GeneratorResultSpec:
 		if cluster := c.Path.ResultCluster(); tx.next.Get(cluster) == nil {
@@ -130,25 +130,25 @@ func (tx *txn) validateChange(c state.Change, inbounds, resources affectedObject
 
 // addAffected marks o, or everything below it, as affected by a change of
 // cause.
-func (tx *txn) addAffected(o *intent.Object, cause intent.Path, inbounds, resources affectedObjects) {
+func (tx *txn) addAffected(o *intent.Object, cause intent.Path, services, resources affectedObjects) {
 	if o.Kind() == intent.KindIstioResource {
 		resources.add(o.Path, cause)
-		for _, in := range tx.next.InboundsRoutedBy(o) {
-			inbounds.add(in, cause)
+		for _, in := range tx.next.ServicesRoutedBy(o) {
+			services.add(in, cause)
 		}
 		return
 	}
 	for client := range tx.next.CrossGroupClients(o.Path) { // the routes of their calls may have changed
-		inbounds.add(client.Inbound(), cause)
+		services.add(client.Service(), cause)
 	}
-	for in := range tx.next.List(intent.KindInbound, o.Path) {
-		inbounds.add(in.Path, cause)
+	for in := range tx.next.List(intent.KindService, o.Path) {
+		services.add(in.Path, cause)
 	}
-	for out := range tx.next.List(intent.KindOutbound, o.Path) {
+	for out := range tx.next.List(intent.KindExternalService, o.Path) {
 		resources.add(out.Path, cause)
 	}
 	for r := range tx.next.List(intent.KindIstioResource, o.Path) {
-		tx.addAffected(r, cause, inbounds, resources)
+		tx.addAffected(r, cause, services, resources)
 	}
 	for r := range tx.next.CompetingSidecars(o) {
 		resources.add(r.Path, cause)

@@ -40,10 +40,10 @@ func (tx *txn) allocateVIPs() (intent.Path, error) {
 func (tx *txn) pathsWithHosts() (paths []intent.Path) {
 	for _, c := range tx.Changes() {
 		switch kind := c.Path.Kind(); {
-		case kind == intent.KindInbound || kind == intent.KindOutbound:
+		case kind == intent.KindService || kind == intent.KindExternalService:
 			paths = append(paths, c.Path)
 		case kind == intent.KindGroup && tx.base.Namespace(c.Path) != tx.next.Namespace(c.Path):
-			for o := range tx.next.List(intent.KindInbound, c.Path) {
+			for o := range tx.next.List(intent.KindService, c.Path) {
 				paths = append(paths, o.Path)
 			}
 		}
@@ -52,19 +52,19 @@ func (tx *txn) pathsWithHosts() (paths []intent.Path) {
 	return slices.Compact(paths)
 }
 
-// hostWithVIP is [state.Set.HostWithVIP] for an object that may not exist.
-func hostWithVIP(set *state.Set, p intent.Path) string {
-	if o := set.Get(p); o != nil {
-		return set.HostWithVIP(o)
+// hostWithVIP is [state.State.HostWithVIP] for an object that may not exist.
+func hostWithVIP(st *state.State, p intent.Path) string {
+	if o := st.Get(p); o != nil {
+		return st.HostWithVIP(o)
 	}
 	return ""
 }
 
-// shareVIPs counts the addresses of a new outbound's host as allocated even if another outbound has them already.
+// shareVIPs counts the addresses of a new external service's host as allocated even if another external service has them already.
 // A rollout then reserves them, and keeps them if the other one, which may be another project's, is deleted.
 func (tx *txn) shareVIPs() {
 	for _, c := range tx.Changes() {
-		if c.New == nil || c.Path.Kind() != intent.KindOutbound {
+		if c.New == nil || c.Path.Kind() != intent.KindExternalService {
 			continue
 		}
 		if host := tx.next.HostWithVIP(c.New); host != "" && (c.Old == nil || tx.base.HostWithVIP(c.Old) != host) {

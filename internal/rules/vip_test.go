@@ -9,7 +9,7 @@ import (
 
 func TestAddressesDoNotDependOnOrder(t *testing.T) {
 	addresses := func(names ...string) map[string]intent.VIP {
-		s := seededSet(t)
+		s := seededState(t)
 		for _, name := range names {
 			s = mustApply(t, s, transaction(serviceOp(name)))
 		}

@@ -15,7 +15,7 @@ type write struct {
 	settings *intent.Settings
 }
 
-func (w write) decide(s *state.Set) (*Decision, error) {
+func (w write) decide(s *state.State) (*Decision, error) {
 	if w.settings == nil {
 		return Decide(s, w.Command)
 	}
@@ -24,17 +24,17 @@ func (w write) decide(s *state.Set) (*Decision, error) {
 }
 
 // apply is like [Apply], but encodes and decodes the outcome as a store does.
-func (w write) apply(t testingT, s *state.Set) (*state.Set, Result, error) {
+func (w write) apply(t testingT, s *state.State) (*state.State, Result, error) {
 	t.Helper()
 	return w.applyLagging(t, s, s)
 }
 
-// applyLagging commits the write through a node that has only seen an earlier Set.
-func (w write) applyLagging(t testingT, seen, latest *state.Set) (*state.Set, Result, error) {
+// applyLagging commits the write through a node that has only seen an earlier State.
+func (w write) applyLagging(t testingT, seen, latest *state.State) (*state.State, Result, error) {
 	t.Helper()
 	var d *Decision
 	log := &encodingLog{t: t, seen: seen, latest: latest}
-	applied, err := state.NewWriter(log).Update(context.Background(), state.NormalPriority, func(s *state.Set) (_ *state.Outcome, err error) {
+	applied, err := state.NewWriter(log).Update(context.Background(), state.NormalPriority, func(s *state.State) (_ *state.Outcome, err error) {
 		if d, err = w.decide(s); err != nil {
 			return nil, err
 		}
@@ -50,10 +50,10 @@ func (w write) applyLagging(t testingT, seen, latest *state.Set) (*state.Set, Re
 // imports this package.
 type encodingLog struct {
 	t            testingT
-	seen, latest *state.Set
+	seen, latest *state.State
 }
 
-func (l *encodingLog) Set() *state.Set { return l.seen }
+func (l *encodingLog) State() *state.State { return l.seen }
 
 func (l *encodingLog) Barrier(context.Context) error {
 	l.seen = l.latest
@@ -73,20 +73,20 @@ func (l *encodingLog) Propose(_ context.Context, o *state.Outcome) (state.Result
 	return result, err
 }
 
-// newStore returns the empty Set of a store with an ID.
-func newStore(id string) *state.Set {
-	s, _, _ := state.NewSet().Apply(&state.Outcome{StoreID: id}, time.Time{})
+// newStore returns the empty State of a store with an ID.
+func newStore(id string) *state.State {
+	s, _, _ := state.New().Apply(&state.Outcome{StoreID: id}, time.Time{})
 	return s
 }
 
-// restoreOf returns the command that restores a backup of a Set.
-func restoreOf(t testingT, s *state.Set) Command {
+// restoreOf returns the command that restores a backup of a State.
+func restoreOf(t testingT, s *state.State) Command {
 	t.Helper()
 	return Command{Kind: Restore, At: time.Unix(50, 0), Backup: restore(t, s.ForBackup())}
 }
 
-// inAnotherStore returns a Set with the same content on the first timeline of another store.
-func inAnotherStore(t testingT, s *state.Set, id string) *state.Set {
+// inAnotherStore returns a State with the same content on the first timeline of another store.
+func inAnotherStore(t testingT, s *state.State, id string) *state.State {
 	t.Helper()
 	records := slices.Collect(s.Records())
 	records[0].Header.StoreID, records[0].Header.Timeline = id, nil
@@ -99,7 +99,7 @@ func inAnotherStore(t testingT, s *state.Set, id string) *state.Set {
 
 func deleteOp(p intent.Path) intent.Op { return intent.Op{Method: intent.Delete, Path: p} }
 
-// serviceOp returns the operation that adds a service to a [seededSet].
+// serviceOp returns the operation that adds a service to a [seededState].
 func serviceOp(name string) intent.Op {
-	return putOp(lengthen("G/web/T/t/I/"+name), &intent.InboundSpec{App: "x", AppLabel: "app=x", ServiceName: name, Port: 80, Protocol: "HTTP"}, nil)
+	return putOp(lengthen("G/web/T/t/I/"+name), &intent.ServiceSpec{App: "x", AppLabel: "app=x", ServiceName: name, Port: 80, Protocol: "HTTP"}, nil)
 }

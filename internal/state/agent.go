@@ -9,7 +9,7 @@ import (
 
 // Agent returns the agent record of a cluster. It is empty before the
 // first one can join.
-func (s *Set) Agent(cluster intent.Path) intent.AgentSpec {
+func (s *State) Agent(cluster intent.Path) intent.AgentSpec {
 	if o := s.Get(intent.AgentPath(cluster)); o != nil {
 		return *o.Spec.(*intent.AgentSpec)
 	}
@@ -18,21 +18,21 @@ func (s *Set) Agent(cluster intent.Path) intent.AgentSpec {
 
 // HasAgent reports whether the store has any trace of an agent of a cluster. A revocation alone is
 // none, because each quarantine makes one.
-func (s *Set) HasAgent(cluster intent.Path) bool {
+func (s *State) HasAgent(cluster intent.Path) bool {
 	agent := s.Agent(cluster)
 	hasOnlyRevocation := !agent.CertificatesValidFrom.IsZero() && len(agent.JoinTokens) == 0 && agent.Accepted == intent.Acceptance{}
 	return s.AgentStatus(cluster).Report != nil || s.Get(intent.AgentPath(cluster)) != nil && !hasOnlyRevocation
 }
 
 // IsHeld reports whether the agent of a cluster has last reported that it holds back an update.
-func (s *Set) IsHeld(cluster intent.Path) bool {
+func (s *State) IsHeld(cluster intent.Path) bool {
 	report := s.AgentStatus(cluster).Report
 	return report != nil && report.HeldBack != ""
 }
 
 // HasJoinedAgent reports whether an agent of a cluster has joined, or has ever reported. Unlike for
-// [Set.HasAgent], an unused join token does not count.
-func (s *Set) HasJoinedAgent(cluster intent.Path) bool {
+// [State.HasAgent], an unused join token does not count.
+func (s *State) HasJoinedAgent(cluster intent.Path) bool {
 	return s.AgentStatus(cluster).Report != nil ||
 		slices.ContainsFunc(s.Agent(cluster).JoinTokens, func(t intent.JoinToken) bool { return t.UsedBy != "" })
 }
@@ -40,7 +40,7 @@ func (s *Set) HasJoinedAgent(cluster intent.Path) bool {
 // AgentCertificatesValidFrom returns the time before which the agent authority must have
 // issued no certificate that is valid for a cluster. It is not earlier than the cluster
 // itself: the agents of a deleted cluster do not belong to a new one of the same name.
-func (s *Set) AgentCertificatesValidFrom(cluster intent.Path) time.Time {
+func (s *State) AgentCertificatesValidFrom(cluster intent.Path) time.Time {
 	from := s.RevokedBefore(cluster)
 	if o := s.Get(cluster); o != nil && o.Metadata.CreatedAt.After(from) {
 		from = o.Metadata.CreatedAt.Truncate(time.Second) // certificates have no fractions of seconds
@@ -49,14 +49,14 @@ func (s *Set) AgentCertificatesValidFrom(cluster intent.Path) time.Time {
 }
 
 // HasSameAgents reports whether nothing that decides about agents differs between two
-// versions of a Set. It takes the same short time for any number of agents.
-func (s *Set) HasSameAgents(other *Set) bool {
-	return s.tree(intent.KindAgent) == other.tree(intent.KindAgent) && s.tree(intent.KindAgentAuthority) == other.tree(intent.KindAgentAuthority) &&
+// versions of a State. It takes the same short time for any number of agents.
+func (s *State) HasSameAgents(other *State) bool {
+	return s.tree(intent.KindAgent) == other.tree(intent.KindAgent) && s.tree(intent.KindAgentCA) == other.tree(intent.KindAgentCA) &&
 		s.timeline.ID == other.timeline.ID
 }
 
 // PutAgent returns the operation that replaces the agent record of a cluster. It fails
 // with [intent.Precondition] if that has changed since s.
-func (s *Set) PutAgent(cluster intent.Path, spec intent.AgentSpec) intent.Op {
+func (s *State) PutAgent(cluster intent.Path, spec intent.AgentSpec) intent.Op {
 	return s.Replace(intent.AgentPath(cluster), &spec)
 }

@@ -9,7 +9,7 @@ import (
 
 // RoleBindings yields the role bindings of a user and its groups that are in force. A binding
 // that names several of them is yielded several times.
-func (s *Set) RoleBindings(user string, groups []string) iter.Seq[*intent.RoleBindingSpec] {
+func (s *State) RoleBindings(user string, groups []string) iter.Seq[*intent.RoleBindingSpec] {
 	return func(yield func(*intent.RoleBindingSpec) bool) {
 		subjects := []intent.Subject{{User: user}}
 		for _, g := range groups {
@@ -26,7 +26,7 @@ func (s *Set) RoleBindings(user string, groups []string) iter.Seq[*intent.RoleBi
 }
 
 // IsInForce reports whether a role binding counts. One for a quarantined cluster does not.
-func (s *Set) IsInForce(b *intent.RoleBindingSpec) bool {
+func (s *State) IsInForce(b *intent.RoleBindingSpec) bool {
 	return b.Cluster == "" || !s.IsQuarantined(intent.ParseClusterName(b.Cluster))
 }
 
@@ -48,7 +48,7 @@ type Authorization struct {
 
 // HasRole reports whether the role bindings of a user and its groups meet a
 // requirement.
-func (s *Set) HasRole(user string, groups []string, q intent.RoleRequirement) bool {
+func (s *State) HasRole(user string, groups []string, q intent.RoleRequirement) bool {
 	if slices.Contains(q.Roles, intent.AnyRole) {
 		return true
 	}
@@ -61,7 +61,7 @@ func (s *Set) HasRole(user string, groups []string, q intent.RoleRequirement) bo
 }
 
 // IsEdge reports whether a user, or one of its groups, is bound to the role edge for a cluster.
-func (s *Set) IsEdge(user string, groups []string, cluster intent.Path) bool {
+func (s *State) IsEdge(user string, groups []string, cluster intent.Path) bool {
 	if s.IsQuarantined(cluster) {
 		return false
 	}

@@ -32,12 +32,12 @@ type Transaction struct {
 	TraceParent string // continues [Outcome.TraceParent]
 }
 
-// ChangesTo returns how the objects at some paths differ in another Set, in path order.
-func (s *Set) ChangesTo(next *Set, paths []intent.Path) []Change {
+// ChangesTo returns how the objects at some paths differ in another State, in path order.
+func (s *State) ChangesTo(next *State, paths []intent.Path) []Change {
 	return changesAt(s, next, slices.Compact(slices.Sorted(slices.Values(paths))))
 }
 
-func changesAt(old, next *Set, paths []intent.Path) (out []Change) {
+func changesAt(old, next *State, paths []intent.Path) (out []Change) {
 	for _, p := range paths {
 		if c := (Change{Path: p, Old: old.Get(p), New: next.Get(p)}); c.Old != c.New {
 			out = append(out, c)

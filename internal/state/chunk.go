@@ -6,7 +6,7 @@ import (
 )
 
 // A Chunk is a part of an encoded outcome that is too large for one log entry, such as that of a restore.
-// The Set keeps the chunks, and applies the outcome when the last one arrives.
+// The State keeps the chunks, and applies the outcome when the last one arrives.
 type Chunk struct {
 	ID     string    `json:"id"`     // random, and the same for all chunks of an outcome
 	Number int       `json:"number"` // counts from 0
@@ -15,12 +15,12 @@ type Chunk struct {
 	At     time.Time `json:"at,omitzero"` // when the chunk was applied
 }
 
-// chunkTimeout is how long a Set keeps a chunk whose outcome is incomplete.
+// chunkTimeout is how long a State keeps a chunk whose outcome is incomplete.
 const chunkTimeout = 30 * time.Minute
 
 // applyChunk stores a chunk, or applies the outcome that it completes. The error is [ErrStale] if an
 // earlier chunk is missing.
-func (s *Set) applyChunk(c Chunk, at time.Time) (*Set, Result, error) {
+func (s *State) applyChunk(c Chunk, at time.Time) (*State, Result, error) {
 	next, unchanged := s.withoutCaches(), Result{Revision: s.revision}
 	if !c.IsLast {
 		c.At = NormalizeTime(at)
@@ -48,8 +48,8 @@ func (s *Set) applyChunk(c Chunk, at time.Time) (*Set, Result, error) {
 	return next.Apply(outcome, at)
 }
 
-// dropExpiredChunks frees the chunks of proposers that have given up, in a Set that is being built.
-func (s *Set) dropExpiredChunks(now time.Time) {
+// dropExpiredChunks frees the chunks of proposers that have given up, in a State that is being built.
+func (s *State) dropExpiredChunks(now time.Time) {
 	isExpired := func(c Chunk) bool { return now.Sub(c.At) > chunkTimeout }
 	if slices.ContainsFunc(s.chunks, isExpired) {
 		s.chunks = slices.DeleteFunc(slices.Clone(s.chunks), isExpired)

@@ -16,7 +16,7 @@ func TestChunks(t *testing.T) {
 		"rival": {Writes: Keys{2}, At: epoch},
 	}
 	for _, name := range []string{"a", "b"} {
-		o := putClusters(NewSet(), name)
+		o := putClusters(New(), name)
 		o.Reads = Keys{2}
 		data := mustEncode(t, o)
 		for i, part := range [][]byte{data[:10], data[10:20], data[20:]} {
@@ -36,7 +36,7 @@ func TestChunks(t *testing.T) {
 		"a0 late a1 a2":     {0, 0, ErrStale},
 		"a0 a1 rival a2":    {0, 0, ErrStale},
 	} {
-		s := NewSet()
+		s := New()
 		var err error
 		for name := range strings.FieldsSeq(log) {
 			s, _, err = restore(t, s).Apply(entries[name], entries[name].At)

@@ -10,13 +10,13 @@ import (
 
 // ClientClusters returns the clusters on which a client's app runs, in path
 // order.
-func (s *Set) ClientClusters(client *intent.Object) []intent.Path {
+func (s *State) ClientClusters(client *intent.Object) []intent.Path {
 	return s.ClustersOfApp(intent.ClientGroup(client), client.Spec.(*intent.ClientSpec).App)
 }
 
 // ClientNamespaces returns the namespaces from which a client calls, in order:
 // those of its spec, or else the one of its app's group.
-func (s *Set) ClientNamespaces(client *intent.Object) []string {
+func (s *State) ClientNamespaces(client *intent.Object) []string {
 	if named := client.Spec.(*intent.ClientSpec).Namespaces; len(named) > 0 {
 		return slices.Compact(slices.Sorted(slices.Values(named)))
 	}
@@ -28,14 +28,14 @@ func (s *Set) ClientNamespaces(client *intent.Object) []string {
 
 // IsOutsideClient reports whether a client runs outside the mesh, and so is identified by its
 // CIDRs alone: it names no namespace, and its app is placed on no cluster.
-func (s *Set) IsOutsideClient(client *intent.Object) bool {
+func (s *State) IsOutsideClient(client *intent.Object) bool {
 	spec := client.Spec.(*intent.ClientSpec)
 	return len(spec.Namespaces) == 0 && len(spec.CIDRs) > 0 && len(s.ClientClusters(client)) == 0
 }
 
-// ClientsWithCIDRs returns the clients of an inbound that have CIDRs, in path order.
-func (s *Set) ClientsWithCIDRs(inbound intent.Path) (out []*intent.Object) {
-	for client := range s.List(intent.KindClient, inbound) {
+// ClientsWithCIDRs returns the clients of a service that have CIDRs, in path order.
+func (s *State) ClientsWithCIDRs(service intent.Path) (out []*intent.Object) {
+	for client := range s.List(intent.KindClient, service) {
 		if len(client.Spec.(*intent.ClientSpec).CIDRs) > 0 {
 			out = append(out, client)
 		}
@@ -45,7 +45,7 @@ func (s *Set) ClientsWithCIDRs(inbound intent.Path) (out []*intent.Object) {
 
 // ClientsInNamespace returns the clients, of any group, that call from a
 // namespace on a cluster, in path order.
-func (s *Set) ClientsInNamespace(namespace string, cluster intent.Path) []*intent.Object {
+func (s *State) ClientsInNamespace(namespace string, cluster intent.Path) []*intent.Object {
 	found := map[intent.Path]bool{}
 	add := func(client *intent.Object) {
 		if slices.Contains(s.ClientNamespaces(client), namespace) && contains(s.ClientClusters(client), cluster) {
@@ -75,7 +75,7 @@ const fewClients = 256
 
 // clientsNaming returns the clients that name a namespace, at least those whose group is on a cluster.
 // It avoids reading the cluster's groups, of which other tenants may have thousands.
-func (s *Set) clientsNaming(namespace string, cluster intent.Path) (paths []intent.Path) {
+func (s *State) clientsNaming(namespace string, cluster intent.Path) (paths []intent.Path) {
 	for p := range s.lookupPrefix(ByClientNamespace, namespace+"/") {
 		if paths = append(paths, p); len(paths) > fewClients {
 			break
@@ -93,6 +93,6 @@ func (s *Set) clientsNaming(namespace string, cluster intent.Path) (paths []inte
 
 // CrossGroupClients yields the clients that are declared below another group's
 // service and whose app belongs to the given group.
-func (s *Set) CrossGroupClients(group intent.Path) iter.Seq[intent.Path] {
+func (s *State) CrossGroupClients(group intent.Path) iter.Seq[intent.Path] {
 	return s.Lookup(ByClientGroup, string(group))
 }

@@ -8,7 +8,7 @@ import (
 // ClusterByAuthority returns the cluster whose istiod connects to a host name
 // or address of Meshwright, or "". It accepts every form that
 // [field.NormalizeAuthority] accepts.
-func (s *Set) ClusterByAuthority(authority string) intent.Path {
+func (s *State) ClusterByAuthority(authority string) intent.Path {
 	for p := range s.Lookup(ByAuthority, field.NormalizeAuthority(authority)) {
 		return p
 	}

@@ -11,7 +11,7 @@ import (
 // if the cluster is unknown or has never reported anything.
 //
 //go:noinline
-func (s *Set) ClusterStatus(cluster intent.Path) intent.ClusterStatus {
+func (s *State) ClusterStatus(cluster intent.Path) intent.ClusterStatus {
 	status, _ := get(s.statuses, cluster)
 	return status
 }
@@ -19,7 +19,7 @@ func (s *Set) ClusterStatus(cluster intent.Path) intent.ClusterStatus {
 // HasAcknowledgments reports whether a cluster has ever confirmed anything. For "" it reports whether any has.
 //
 //go:noinline
-func (s *Set) HasAcknowledgments(cluster intent.Path) bool {
+func (s *State) HasAcknowledgments(cluster intent.Path) bool {
 	if cluster == "" {
 		return open(s.statuses).Len() > 0
 	}
@@ -27,22 +27,22 @@ func (s *Set) HasAcknowledgments(cluster intent.Path) bool {
 }
 
 // AgentStatus returns the last report of a cluster's agent, which is zero if there is none.
-func (s *Set) AgentStatus(cluster intent.Path) intent.AgentStatus {
+func (s *State) AgentStatus(cluster intent.Path) intent.AgentStatus {
 	return *cmp.Or(s.ClusterStatus(cluster).Agent, &intent.AgentStatus{})
 }
 
-// ConfirmedSnapshot returns the last snapshot that all istiods of a cluster had, which is zero if there is none.
-func (s *Set) ConfirmedSnapshot(cluster intent.Path) intent.Acknowledgment {
+// AcknowledgedSnapshot returns the last snapshot that all istiods of a cluster had, which is zero if there is none.
+func (s *State) AcknowledgedSnapshot(cluster intent.Path) intent.Acknowledgment {
 	return *cmp.Or(s.ClusterStatus(cluster).Snapshot, &intent.Acknowledgment{})
 }
 
 // Facts returns the last report of a cluster's facts, which is zero if there is none.
-func (s *Set) Facts(cluster intent.Path) intent.FactsStatus {
+func (s *State) Facts(cluster intent.Path) intent.FactsStatus {
 	return *cmp.Or(s.ClusterStatus(cluster).Facts, &intent.FactsStatus{})
 }
 
 // InstallerStatus returns the last report about a cluster's bundle, which is zero if there is none.
-func (s *Set) InstallerStatus(cluster intent.Path) intent.InstallerStatus {
+func (s *State) InstallerStatus(cluster intent.Path) intent.InstallerStatus {
 	return *cmp.Or(s.ClusterStatus(cluster).Installer, &intent.InstallerStatus{})
 }
 
@@ -64,7 +64,7 @@ func (tx *Txn) updateStatus(update intent.ClusterStatus) {
 		s.Agent = a
 		// A good report also confirms its snapshot, because the next report may be a bad one.
 		// No cluster can confirm a revision that the store has not reached.
-		if a.Report.IsExact() && tx.next.ConfirmedSnapshot(s.Cluster).Revision < a.Revision && a.Revision <= tx.base.revision {
+		if a.Report.IsExact() && tx.next.AcknowledgedSnapshot(s.Cluster).Revision < a.Revision && a.Revision <= tx.base.revision {
 			s.Snapshot = new(a.Acknowledgment)
 		}
 		// An agent's report about a bundle says nothing once the agent has lost its permissions.
@@ -106,5 +106,5 @@ func supersedesInstaller(i, known *intent.InstallerStatus) bool {
 // resetStatus deletes the status of a cluster.
 func (tx *Txn) resetStatus(cluster intent.Path) {
 	writable(tx, &tx.next.statuses).Delete(cluster)
-	writable(tx, &tx.next.claims).Delete(cluster)
+	writable(tx, &tx.next.registrations).Delete(cluster)
 }

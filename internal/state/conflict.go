@@ -19,7 +19,7 @@ type Part string
 
 // The parts. None of them contains the authorization policies of a service.
 const (
-	WholeIntent      Part = "this intent" // an outbound or an Istio resource
+	WholeIntent      Part = "this intent" // an external service or an Istio resource
 	ServicePart      Part = "the service, except its policies,"
 	ExposurePart     Part = "the external exposure"
 	RoutingPart      Part = "the routing"
@@ -43,8 +43,8 @@ func (c *Conflict) Field() string {
 	return strings.ReplaceAll(strings.TrimPrefix(c.Violations[0].Field, "/"), "/", ".")
 }
 
-// Conflicts returns the conflicts of an object of the Set, which may be nil. Callers must not modify them.
-func (s *Set) Conflicts(o *intent.Object) []Conflict {
+// Conflicts returns the conflicts of an object of the State, which may be nil. Callers must not modify them.
+func (s *State) Conflicts(o *intent.Object) []Conflict {
 	if known, ok := s.conflicts.Load(o); ok {
 		return known.([]Conflict)
 	}
@@ -56,7 +56,7 @@ func (s *Set) Conflicts(o *intent.Object) []Conflict {
 }
 
 // LostConflicts returns the conflicts because of which parts of an intent are left out on a cluster.
-func (s *Set) LostConflicts(o *intent.Object, cluster intent.Path) (lost []Conflict) {
+func (s *State) LostConflicts(o *intent.Object, cluster intent.Path) (lost []Conflict) {
 	for _, c := range s.Conflicts(o) {
 		if c.IsLost && contains(c.Clusters, cluster) {
 			lost = append(lost, c)
@@ -66,15 +66,15 @@ func (s *Set) LostConflicts(o *intent.Object, cluster intent.Path) (lost []Confl
 }
 
 // IsLeftOut reports whether a part of an intent is left out on a cluster.
-func (s *Set) IsLeftOut(o *intent.Object, part Part, cluster intent.Path) bool {
+func (s *State) IsLeftOut(o *intent.Object, part Part, cluster intent.Path) bool {
 	return slices.ContainsFunc(s.LostConflicts(o, cluster), func(c Conflict) bool {
 		return c.Part == part || c.Part == ServicePart && part == ExposurePart
 	})
 }
 
-// ClustersWithoutService returns the clusters on which the [ServicePart] of an inbound is left out, in path order.
-func (s *Set) ClustersWithoutService(inbound *intent.Object) (clusters []intent.Path) {
-	for _, c := range s.Conflicts(inbound) {
+// ClustersWithoutService returns the clusters on which the [ServicePart] of a service is left out, in path order.
+func (s *State) ClustersWithoutService(service *intent.Object) (clusters []intent.Path) {
+	for _, c := range s.Conflicts(service) {
 		if c.IsLost && c.Part == ServicePart {
 			clusters = UniteClusters(clusters, c.Clusters)
 		}
@@ -84,31 +84,31 @@ func (s *Set) ClustersWithoutService(inbound *intent.Object) (clusters []intent.
 
 // A conflictFinder collects the conflicts of one intent. Each kind of conflict must be found from both sides.
 type conflictFinder struct {
-	set         *Set
+	state       *State
 	own         *intent.Object
 	clusters    []intent.Path // of the intent
 	found       []Conflict
 	hasCompared bool
 }
 
-// FindConflicts is [Set.Conflicts] without the cache, for a Set that may still change.
-func (s *Set) FindConflicts(o *intent.Object) []Conflict { return s.findConflicts(o).found }
+// FindConflicts is [State.Conflicts] without the cache, for a State that may still change.
+func (s *State) FindConflicts(o *intent.Object) []Conflict { return s.findConflicts(o).found }
 
-func (s *Set) findConflicts(o *intent.Object) *conflictFinder {
-	f := &conflictFinder{set: s, own: o}
+func (s *State) findConflicts(o *intent.Object) *conflictFinder {
+	f := &conflictFinder{state: s, own: o}
 	if o == nil {
 		return f
 	}
 	switch o.Kind() {
 	case intent.KindGroup:
 		f.findCompetingSidecars()
-	case intent.KindInbound:
+	case intent.KindService:
 		f.findSameServiceName()
 		f.findOtherIssuerKeys()
 		f.findExposureConflicts()
 		f.findCompetingVirtualServices()
-	case intent.KindOutbound:
-		f.findOutboundConflicts()
+	case intent.KindExternalService:
+		f.findExternalServiceConflicts()
 	case intent.KindIstioResource:
 		f.findResourceConflicts()
 		f.findCompetingSidecarScopes()
@@ -127,9 +127,9 @@ func (f *conflictFinder) compare(part Part, other *intent.Object, check conflict
 		return
 	}
 	if f.clusters == nil {
-		f.clusters = f.set.placedClusters(f.own)
+		f.clusters = f.state.placedClusters(f.own)
 	}
-	f.compareOn(f.clusters, f.set.placedClusters(other), part, other, check)
+	f.compareOn(f.clusters, f.state.placedClusters(other), part, other, check)
 }
 
 // compareOn is like compare, for the given clusters of the two intents. other is nil for a conflict
@@ -149,18 +149,18 @@ func (f *conflictFinder) compareOn(ours, theirs []intent.Path, part Part, other 
 	c := Conflict{Part: part, Clusters: CommonClusters(ours, theirs), IsLost: true, Violations: v.All()}
 	if other != nil {
 		c.Other = other.Path
-		c.IsLost = compareAge(f.set.oldestClaim(f.own, other, part), f.set.oldestClaim(other, f.own, part)) > 0
+		c.IsLost = compareAge(f.state.oldestOwner(f.own, other, part), f.state.oldestOwner(other, f.own, part)) > 0
 	}
 	f.found = append(f.found, c)
 }
 
-// oldestClaim returns the object whose age counts for an intent in a conflict with another. The
-// inbounds of a service keep or lose its name and its routing together.
-func (s *Set) oldestClaim(o, other *intent.Object, part Part) *intent.Object {
+// oldestOwner returns the object whose age counts for an intent in a conflict with another. The
+// service intents of a service keep or lose its name and its routing together.
+func (s *State) oldestOwner(o, other *intent.Object, part Part) *intent.Object {
 	switch {
 	case part == ServicePart:
-		return slices.MinFunc(s.InboundsOfService(o), compareAge)
-	case o.Kind() == intent.KindInbound && other.Kind() == intent.KindIstioResource:
+		return slices.MinFunc(s.IntentsOfService(o), compareAge)
+	case o.Kind() == intent.KindService && other.Kind() == intent.KindIstioResource:
 		return slices.MinFunc(slices.Collect(s.RulesOfService(o)), compareAge)
 	}
 	return o
@@ -172,16 +172,16 @@ func compareAge(a, b *intent.Object) int {
 }
 
 // placedClusters returns the clusters that run the app of an intent, or that the intent selects.
-func (s *Set) placedClusters(o *intent.Object) []intent.Path {
+func (s *State) placedClusters(o *intent.Object) []intent.Path {
 	switch o.Kind() {
-	case intent.KindInbound:
+	case intent.KindService:
 		return s.ServerClusters(o)
-	case intent.KindOutbound:
-		return s.OutboundClusters(o)
+	case intent.KindExternalService:
+		return s.ExternalServiceClusters(o)
 	}
 	var lists [][]intent.Path
-	for _, choice := range clusterChoices(o) {
-		lists = append(lists, s.SelectClusters(choice))
+	for _, selector := range clusterSelectors(o) {
+		lists = append(lists, s.SelectClusters(selector))
 	}
 	return UniteClusters(lists...)
 }

@@ -9,7 +9,7 @@ import (
 
 // DataPlane returns the data plane of a group's app on a cluster: that of its placement, or else of
 // the group, or else of the cluster.
-func (s *Set) DataPlane(group intent.Path, app string, cluster *intent.Object) intent.DataPlane {
+func (s *State) DataPlane(group intent.Path, app string, cluster *intent.Object) intent.DataPlane {
 	if g := s.Get(group); g != nil {
 		spec := g.Spec.(*intent.GroupSpec)
 		for i := range spec.Placements {
@@ -21,13 +21,13 @@ func (s *Set) DataPlane(group intent.Path, app string, cluster *intent.Object) i
 	return cmp.Or(cluster.Spec.(*intent.ClusterSpec).DataPlane, intent.Sidecar)
 }
 
-// PlacementPlane is [Set.DataPlane] for the app of a group's placement with an index.
+// PlacementPlane is [State.DataPlane] for the app of a group's placement with an index.
 func PlacementPlane(group *intent.GroupSpec, i int, cluster *intent.Object) intent.DataPlane {
 	return cmp.Or(group.Placements[i].DataPlane, group.DataPlane, cluster.Spec.(*intent.ClusterSpec).DataPlane, intent.Sidecar)
 }
 
 // MayUseAmbient reports, in constant time, whether any cluster or group says something of data planes.
-func (s *Set) MayUseAmbient() bool {
+func (s *State) MayUseAmbient() bool {
 	// Callers skip work only if the result is false, so only that result belongs in the read set.
 	found := false
 	s.scanIndex(string(ByDataPlane)+"\x00", func(intent.Path) bool {

@@ -22,7 +22,7 @@ import (
 //	40 of the 300 clusters with tier=shop (edge/shop-1 and others)
 //
 // Lists without a common cluster have different phrases.
-func (s *Set) DescribeClusters(clusters []intent.Path) string {
+func (s *State) DescribeClusters(clusters []intent.Path) string {
 	if len(clusters) <= response.MaxNamedClusters {
 		return clusterNames(clusters)
 	}
@@ -47,7 +47,7 @@ func (s *Set) DescribeClusters(clusters []intent.Path) string {
 
 // NameClusters returns the names under which an answer lists equal clusters, which are in path order: their
 // own, or for more than [response.MaxNamedClusters] that of a group, which it adds to the answer's groups once.
-func (s *Set) NameClusters(groups *[]response.ClusterGroup, clusters []intent.Path) []string {
+func (s *State) NameClusters(groups *[]response.ClusterGroup, clusters []intent.Path) []string {
 	names := sortedNames(clusters)
 	if len(clusters) <= response.MaxNamedClusters {
 		return names
@@ -65,7 +65,7 @@ func (s *Set) NameClusters(groups *[]response.ClusterGroup, clusters []intent.Pa
 }
 
 // regionsOf names the few regions in which some clusters are all of those in a larger list, or returns "".
-func (s *Set) regionsOf(clusters, among []intent.Path) string {
+func (s *State) regionsOf(clusters, among []intent.Path) string {
 	var regions []string
 	for _, o := range s.RecordsOf(clusters) {
 		if region := o.Spec.(*intent.ClusterSpec).Region; !slices.Contains(regions, region) {
@@ -87,8 +87,8 @@ func (s *Set) regionsOf(clusters, among []intent.Path) string {
 	return "region " + strings.Join(regions, " or ")
 }
 
-// commonLabels returns the labels that all the clusters have. A cluster that the Set lacks has none.
-func (s *Set) commonLabels(clusters []intent.Path) map[string]string {
+// commonLabels returns the labels that all the clusters have. A cluster that the State lacks has none.
+func (s *State) commonLabels(clusters []intent.Path) map[string]string {
 	var common map[string]string
 	for i, o := range s.RecordsOf(clusters) {
 		if o == nil {
@@ -110,7 +110,7 @@ func (s *Set) commonLabels(clusters []intent.Path) map[string]string {
 
 // narrowestSelector returns a label selector for the clusters that have all the labels, and these
 // clusters. It leaves out labels that exclude no further cluster.
-func (s *Set) narrowestSelector(labels map[string]string) (selector string, matching []intent.Path) {
+func (s *State) narrowestSelector(labels map[string]string) (selector string, matching []intent.Path) {
 	having := map[string][]intent.Path{}
 	for key, value := range labels {
 		having[key+"="+value] = slices.Collect(s.Lookup(ByLabel, key+"="+value))

@@ -32,7 +32,7 @@ func TestDescribeClusters(t *testing.T) {
 		for _, digit := range digits {
 			clusters = append(clusters, path(digit))
 		}
-		if got := m.Set().DescribeClusters(clusters); got != want {
+		if got := m.State().DescribeClusters(clusters); got != want {
 			t.Errorf("%s: got %q, want %q", digits, got, want)
 		}
 	}

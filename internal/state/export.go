@@ -7,7 +7,7 @@ import (
 )
 
 // StateOf returns the state of an object.
-func (s *Set) StateOf(o *intent.Object) *intent.ObjectState {
+func (s *State) StateOf(o *intent.Object) *intent.ObjectState {
 	state := intent.ObjectState{CreatedAt: o.Metadata.CreatedAt, QuarantinedAt: o.Metadata.QuarantinedAt}
 	if vip := s.VIP(s.HostWithVIP(o)); vip.V4.IsValid() {
 		state.VirtualAddresses = &vip
@@ -17,9 +17,9 @@ func (s *Set) StateOf(o *intent.Object) *intent.ObjectState {
 
 // Exported yields the objects that another store needs to generate the same: clusters, projects and
 // logical clouds, then each group with all that is below it, then the rest. Parents come before their children.
-func (s *Set) Exported() iter.Seq[*intent.Object] {
+func (s *State) Exported() iter.Seq[*intent.Object] {
 	return func(yield func(*intent.Object) bool) {
-		for _, k := range []intent.Kind{intent.KindCluster, intent.KindProject, intent.KindLogicalCloud, intent.KindGroup, intent.KindRoleBinding, intent.KindGenerator, intent.KindAgentAuthority} {
+		for _, k := range []intent.Kind{intent.KindCluster, intent.KindProject, intent.KindLogicalCloud, intent.KindGroup, intent.KindRoleBinding, intent.KindGenerator, intent.KindAgentCA} {
 			for top := range s.List(k, "") {
 				if !yield(top) {
 					return

@@ -14,32 +14,32 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// ExternalHost returns the host by which clients outside the mesh call an
-// inbound: its external name or else its global name. It returns "" if they
+// ExternalHost returns the host by which clients outside the mesh call a
+// service: its external name or else its global name. It returns "" if they
 // can't call it.
-func (s *Set) ExternalHost(inbound *intent.Object) string {
-	spec := inbound.Spec.(*intent.InboundSpec)
+func (s *State) ExternalHost(service *intent.Object) string {
+	spec := service.Spec.(*intent.ServiceSpec)
 	switch {
 	case !spec.ExternalSupport:
 		return ""
 	case spec.ExternalName != "":
 		return spec.ExternalName
 	}
-	return s.Host(inbound)
+	return s.Host(service)
 }
 
-// InboundsWithExternalHost yields the inbounds that clients outside the mesh call by a
+// ServicesWithExternalHost yields the services that clients outside the mesh call by a
 // host, in path order.
-func (s *Set) InboundsWithExternalHost(host string) iter.Seq[*intent.Object] {
+func (s *State) ServicesWithExternalHost(host string) iter.Seq[*intent.Object] {
 	return s.objectsAt(s.Lookup(ByExternal, host))
 }
 
-// InboundsOfHost returns the inbounds of a project among which gateways divide the requests
-// for an inbound's external host, and that inbound itself, in path order. It returns none
-// if the inbound exposes no HTTP port.
-func (s *Set) InboundsOfHost(inbound *intent.Object) (out []*intent.Object) {
-	canDivide := dividesHostWith(inbound)
-	for other := range s.InboundsWithExternalHost(s.ExternalHost(inbound)) {
+// ServicesOfHost returns the services of a project among which gateways divide the requests
+// for a service's external host, and that service itself, in path order. It returns none
+// if the service exposes no HTTP port.
+func (s *State) ServicesOfHost(service *intent.Object) (out []*intent.Object) {
+	canDivide := dividesHostWith(service)
+	for other := range s.ServicesWithExternalHost(s.ExternalHost(service)) {
 		if canDivide(other) {
 			out = append(out, other)
 		}
@@ -47,25 +47,25 @@ func (s *Set) InboundsOfHost(inbound *intent.Object) (out []*intent.Object) {
 	return out
 }
 
-// dividesHostWith returns a function that reports whether an inbound and another with the same external host
+// dividesHostWith returns a function that reports whether a service and another with the same external host
 // may each have some of its paths. Pages of one host share cookies, so another project can't have any.
 func dividesHostWith(a *intent.Object) func(b *intent.Object) bool {
-	one, project := a.Spec.(*intent.InboundSpec).HTTPExposure(), a.Path.Project()
+	one, project := a.Spec.(*intent.ServiceSpec).HTTPExposure(), a.Path.Project()
 	return func(b *intent.Object) bool {
-		other := b.Spec.(*intent.InboundSpec).HTTPExposure()
+		other := b.Spec.(*intent.ServiceSpec).HTTPExposure()
 		return one != nil && other != nil && one.IngressPort == other.IngressPort && project == b.Path.Project()
 	}
 }
 
-// InboundsWithCertificateOf yields the inbounds for which gateways serve HTTPS with the same
-// certificates as for an inbound, and that inbound itself, in path order.
-func (s *Set) InboundsWithCertificateOf(inbound *intent.Object) iter.Seq[*intent.Object] {
-	return s.objectsAt(s.Lookup(ByCertificate, certificateKey(inbound.Spec.(*intent.InboundSpec))))
+// ServicesWithCertificateOf yields the services for which gateways serve HTTPS with the same
+// certificates as for a service, and that service itself, in path order.
+func (s *State) ServicesWithCertificateOf(service *intent.Object) iter.Seq[*intent.Object] {
+	return s.objectsAt(s.Lookup(ByCertificate, certificateKey(service.Spec.(*intent.ServiceSpec))))
 }
 
-// certificateKey identifies the certificates with which gateways serve HTTPS for an inbound. It
+// certificateKey identifies the certificates with which gateways serve HTTPS for a service. It
 // is "" if they don't.
-func certificateKey(spec *intent.InboundSpec) string {
+func certificateKey(spec *intent.ServiceSpec) string {
 	if e := spec.HTTPExposure(); e == nil || !e.IsTerminated() {
 		return ""
 	}
@@ -73,8 +73,8 @@ func certificateKey(spec *intent.InboundSpec) string {
 	return fmt.Sprintf("%x", sha256.Sum256([]byte(strings.Join(text[:], "\x00"))))
 }
 
-// certificateText returns the certificates of an inbound without their key, for a comparison.
-func certificateText(spec *intent.InboundSpec) [3]string {
+// certificateText returns the certificates of a service without their key, for a comparison.
+func certificateText(spec *intent.ServiceSpec) [3]string {
 	if c := spec.Certificates(); c != nil {
 		return [3]string{c.CredentialName, c.ServiceCertificate, c.CACertificate}
 	}
@@ -82,10 +82,10 @@ func certificateText(spec *intent.InboundSpec) [3]string {
 }
 
 // findExposureConflicts checks that, on each cluster, an external name and path lead to one
-// inbound at each port of the ingress gateways, and that no two inbounds use
+// service at each port of the ingress gateways, and that no two services use
 // the same plain TCP port.
 func (f *conflictFinder) findExposureConflicts() {
-	spec := f.own.Spec.(*intent.InboundSpec)
+	spec := f.own.Spec.(*intent.ServiceSpec)
 	if !spec.ExternalSupport {
 		return
 	}
@@ -102,13 +102,13 @@ func (f *conflictFinder) findExposureConflicts() {
 	f.findTenantWildcards()
 }
 
-// findSameDNSName finds the inbounds that publish the same external name, and may not share it. Within one
+// findSameDNSName finds the service intents that publish the same external name, and may not share it. Within one
 // project, services can share a name by its paths, or if each has only plain TCP ports.
 func (f *conflictFinder) findSameDNSName() {
-	host, spec := f.set.ExternalHost(f.own), f.own.Spec.(*intent.InboundSpec)
+	host, spec := f.state.ExternalHost(f.own), f.own.Spec.(*intent.ServiceSpec)
 	canDivide := dividesHostWith(f.own)
-	for other := range f.set.InboundsWithExternalHost(host) {
-		theirs := other.Spec.(*intent.InboundSpec)
+	for other := range f.state.ServicesWithExternalHost(host) {
+		theirs := other.Spec.(*intent.ServiceSpec)
 		sharesByPath := canDivide(other) && spec.PathPrefix() != theirs.PathPrefix()
 		sharesByPort := f.own.Path.Project() == other.Path.Project() && exposesOnlyPlainTCP(spec) && exposesOnlyPlainTCP(theirs)
 		if !intent.IsSameService(f.own, other) && !sharesByPath && !sharesByPort {
@@ -117,7 +117,7 @@ func (f *conflictFinder) findSameDNSName() {
 	}
 }
 
-func exposesOnlyPlainTCP(spec *intent.InboundSpec) bool {
+func exposesOnlyPlainTCP(spec *intent.ServiceSpec) bool {
 	exposures, _ := spec.Exposures()
 	return !slices.ContainsFunc(exposures, func(e intent.Exposure) bool { return e.IngressPort != intent.IngressServicePort })
 }
@@ -125,23 +125,23 @@ func exposesOnlyPlainTCP(spec *intent.InboundSpec) bool {
 // findTenantWildcards finds a wildcard of a project with tenants that covers a name of another project.
 // The wildcard would get the requests at the ports where the name is not exposed, and lose the others.
 func (f *conflictFinder) findTenantWildcards() {
-	host := f.set.ExternalHost(f.own)
+	host := f.state.ExternalHost(f.own)
 	check := func(wildcard, other *intent.Object) {
-		if other.Path.Project() == f.own.Path.Project() || f.set.Project(wildcard.Path) == nil {
+		if other.Path.Project() == f.own.Path.Project() || f.state.Project(wildcard.Path) == nil {
 			return
 		}
 		f.compare(ExposurePart, other, func(v *field.Violations, cluster string) {
-			v.In("externalName").Add("%q overlaps %q of %s on cluster %s, which is in another project: choose another externalName", host, f.set.ExternalHost(other), other.Path, cluster)
+			v.In("externalName").Add("%q overlaps %q of %s on cluster %s, which is in another project: choose another externalName", host, f.state.ExternalHost(other), other.Path, cluster)
 		})
 	}
 	if domain, isWildcard := strings.CutPrefix(host, "*."); isWildcard {
-		for other := range f.set.objectsAt(f.set.Lookup(ByExternalDomain, domain)) {
+		for other := range f.state.objectsAt(f.state.Lookup(ByExternalDomain, domain)) {
 			check(f.own, other)
 		}
 		return
 	}
 	for _, domain := range domainsAbove(host) {
-		for other := range f.set.InboundsWithExternalHost("*." + domain) {
+		for other := range f.state.ServicesWithExternalHost("*." + domain) {
 			check(other, other)
 		}
 	}
@@ -159,12 +159,12 @@ func domainsAbove(host string) (domains []string) {
 // findNestedWildcards finds wildcards of which one covers the other. A gateway's server leaves out
 // the hosts that its wildcard covers, and the narrower wildcard would take their connections.
 func (f *conflictFinder) findNestedWildcards() {
-	host := f.set.ExternalHost(f.own)
+	host := f.state.ExternalHost(f.own)
 	if !strings.HasPrefix(host, "*") {
 		return
 	}
-	for other := range f.set.objectsAt(f.set.lookupPrefix(ByExternal, "*")) {
-		theirs := f.set.ExternalHost(other)
+	for other := range f.state.objectsAt(f.state.lookupPrefix(ByExternal, "*")) {
+		theirs := f.state.ExternalHost(other)
 		if !intent.IsWithinWildcard(host, theirs) && !intent.IsWithinWildcard(theirs, host) {
 			continue
 		}
@@ -176,13 +176,13 @@ func (f *conflictFinder) findNestedWildcards() {
 
 // findSameExternalName checks a port at which services are distinguished by name.
 func (f *conflictFinder) findSameExternalName(e *intent.Exposure) {
-	host, spec := f.set.ExternalHost(f.own), f.own.Spec.(*intent.InboundSpec)
+	host, spec := f.state.ExternalHost(f.own), f.own.Spec.(*intent.ServiceSpec)
 	canDivide := dividesHostWith(f.own)
-	for other := range f.set.InboundsWithExternalHost(host) {
+	for other := range f.state.ServicesWithExternalHost(host) {
 		if other.Path == f.own.Path {
 			continue
 		}
-		theirs, isSameService := other.Spec.(*intent.InboundSpec), intent.IsSameService(f.own, other)
+		theirs, isSameService := other.Spec.(*intent.ServiceSpec), intent.IsSameService(f.own, other)
 		isDivisible := canDivide(other)
 		isDivided := isDivisible && spec.PathPrefix() != theirs.PathPrefix()
 		f.compare(ExposurePart, other, func(v *field.Violations, cluster string) {
@@ -191,18 +191,18 @@ func (f *conflictFinder) findSameExternalName(e *intent.Exposure) {
 			}
 			isHTTP := e.Port.Protocol.IsHTTP()
 			switch {
-			case isSameService && f.set.HasSameExposure(f.own, other, e):
+			case isSameService && f.state.HasSameExposure(f.own, other, e):
 			case isDivided && isHTTP:
 				if certificateText(spec) != certificateText(theirs) || spec.RedirectsToHTTPS() != theirs.RedirectsToHTTPS() {
 					v.In("external").Add("%s has other paths of %q on cluster %s: give the same externalCerts and httpsRedirect", other.Path, host, cluster)
 				}
 			case isHTTP && isDivisible:
 				claimed(e.IngressPort, "choose another externalName or external.pathPrefix")
-			case claimsPort(theirs, e.IngressPort):
+			case usesPort(theirs, e.IngressPort):
 				claimed(e.IngressPort, "choose another externalName")
-			case isHTTP && spec.RedirectsToHTTPS() && claimsPort(theirs, intent.IngressHTTP):
+			case isHTTP && spec.RedirectsToHTTPS() && usesPort(theirs, intent.IngressHTTP):
 				claimed(intent.IngressHTTP, "choose another externalName, or leave external.httpsRedirect out")
-			case f.own.Path.Project() != other.Path.Project() && (claimsPort(theirs, intent.IngressHTTP) || claimsPort(theirs, intent.IngressHTTPS)):
+			case f.own.Path.Project() != other.Path.Project() && (usesPort(theirs, intent.IngressHTTP) || usesPort(theirs, intent.IngressHTTPS)):
 				// A browser tries the HTTP port of an HTTPS site first, and sends the site's cookies there.
 				v.In("externalName").Add("%q on cluster %s is claimed by %s, and a name belongs to one project at all ports: choose another externalName", host, cluster, other.Path)
 			}
@@ -210,28 +210,28 @@ func (f *conflictFinder) findSameExternalName(e *intent.Exposure) {
 	}
 }
 
-// claimsPort reports whether gateways answer for an inbound's external host at one of their ports.
-func claimsPort(spec *intent.InboundSpec, port intent.IngressPort) bool {
+// usesPort reports whether gateways answer for a service's external host at one of their ports.
+func usesPort(spec *intent.ServiceSpec, port intent.IngressPort) bool {
 	exposures, _ := spec.Exposures()
 	return port == intent.IngressHTTP && spec.RedirectsToHTTPS() ||
 		slices.ContainsFunc(exposures, func(e intent.Exposure) bool { return e.IngressPort == port })
 }
 
-// findSameExternalPort checks a plain TCP port against other inbounds, and against the gateways' own ports.
+// findSameExternalPort checks a plain TCP port against other services, and against the gateways' own ports.
 func (f *conflictFinder) findSameExternalPort(e *intent.Exposure) {
 	port := e.Port.Port
 	at := func(v *field.Violations) *field.Violations {
-		if i := slices.IndexFunc(f.own.Spec.(*intent.InboundSpec).Ports, func(p intent.ServicePort) bool { return p.Port == port }); i >= 0 {
+		if i := slices.IndexFunc(f.own.Spec.(*intent.ServiceSpec).Ports, func(p intent.ServicePort) bool { return p.Port == port }); i >= 0 {
 			v = v.In("ports").At(i)
 		}
 		return v.In("port")
 	}
-	for other := range f.set.objectsAt(f.set.Lookup(ByExternalPort, strconv.Itoa(port))) {
+	for other := range f.state.objectsAt(f.state.Lookup(ByExternalPort, strconv.Itoa(port))) {
 		f.compare(ExposurePart, other, func(v *field.Violations, cluster string) {
 			switch {
 			case !intent.IsSameService(f.own, other):
 				at(v).Add("port %d of the ingress gateways of cluster %s is claimed by %s, and nothing tells plain connections apart: choose another port, or give externalCerts", port, cluster, other.Path)
-			case !f.set.HasSameExposure(f.own, other, e):
+			case !f.state.HasSameExposure(f.own, other, e):
 				at(v).Add("port %d of the same service is exposed by %s, too: give the same externalName and externalCerts there and here, because nothing tells plain connections apart", port, other.Path)
 			}
 		})
@@ -239,8 +239,8 @@ func (f *conflictFinder) findSameExternalPort(e *intent.Exposure) {
 
 	var clusters []intent.Path
 	var first *intent.Gateway
-	for _, cluster := range f.set.ServerClusters(f.own) {
-		for _, g := range f.set.Get(cluster).Spec.(*intent.ClusterSpec).GatewaysOf(intent.Ingress) {
+	for _, cluster := range f.state.ServerClusters(f.own) {
+		for _, g := range f.state.Get(cluster).Spec.(*intent.ClusterSpec).GatewaysOf(intent.Ingress) {
 			if purposeOfPort(g, port) != "" {
 				clusters, first = append(clusters, cluster), cmp.Or(first, g)
 				break
@@ -268,13 +268,13 @@ func purposeOfPort(g *intent.Gateway, port int) string {
 	return ""
 }
 
-// findSameZone checks that another inbound does not publish the same external name in the same
+// findSameZone checks that another service intent does not publish the same external name in the same
 // DNS zone from another cluster. Callers of one service could then reach the other. All zones of a
 // provider that contain the name count as the same.
 func (f *conflictFinder) findSameZone(host string, other *intent.Object) {
-	publishers := map[string][]intent.Path{} // the clusters of the other inbound, by DNS provider
-	for _, theirs := range f.set.ServerClusters(other) {
-		if zone := f.set.publishedZone(theirs, host); zone != nil {
+	publishers := map[string][]intent.Path{} // the clusters of the other service, by DNS provider
+	for _, theirs := range f.state.ServerClusters(other) {
+		if zone := f.state.publishedZone(theirs, host); zone != nil {
 			publishers[zone.Provider] = append(publishers[zone.Provider], theirs)
 		}
 	}
@@ -284,8 +284,8 @@ func (f *conflictFinder) findSameZone(host string, other *intent.Object) {
 
 	var clusters []intent.Path
 	var first intent.Path
-	for _, ours := range f.set.ServerClusters(f.own) {
-		zone := f.set.publishedZone(ours, host)
+	for _, ours := range f.state.ServerClusters(f.own) {
+		zone := f.state.publishedZone(ours, host)
 		if zone == nil {
 			continue
 		}
@@ -303,7 +303,7 @@ func (f *conflictFinder) findSameZone(host string, other *intent.Object) {
 
 // publishedZone returns the DNS zone in which a cluster publishes an external
 // name, or nil.
-func (s *Set) publishedZone(cluster intent.Path, host string) *intent.DNSZone {
+func (s *State) publishedZone(cluster intent.Path, host string) *intent.DNSZone {
 	record := s.Get(cluster).Spec.(*intent.ClusterSpec)
 	if record.DNS == nil || len(record.GatewaysOf(intent.Ingress)) == 0 || !record.DNS.Contains(host) {
 		return nil
@@ -314,10 +314,10 @@ func (s *Set) publishedZone(cluster intent.Path, host string) *intent.DNSZone {
 	return record.DNS
 }
 
-// HasSameExposure reports whether two inbounds of one service expose the same port of it
+// HasSameExposure reports whether two service intents of one service expose the same port of it
 // to callers outside the mesh, in the same way.
-func (s *Set) HasSameExposure(a, b *intent.Object, e *intent.Exposure) bool {
-	one, other := a.Spec.(*intent.InboundSpec), b.Spec.(*intent.InboundSpec)
+func (s *State) HasSameExposure(a, b *intent.Object, e *intent.Exposure) bool {
+	one, other := a.Spec.(*intent.ServiceSpec), b.Spec.(*intent.ServiceSpec)
 	if e.Port.Protocol.IsHTTP() && (one.PathPrefix() != other.PathPrefix() || one.RedirectsToHTTPS() != other.RedirectsToHTTPS()) {
 		return false
 	}

@@ -10,7 +10,7 @@ import (
 // oldest one, and the leader raises it when all members know a newer one.
 //
 // Until the first release there is only one format, and it is changed in place. After that, a new field
-// in an outcome or a record, or a change to [Set.Apply], must wait until [Set.Format] reports a new format.
+// in an outcome or a record, or a change to [State.Apply], must wait until [State.Format] reports a new format.
 const (
 	OldestFormat intent.Format = 4
 	NewestFormat intent.Format = 4
@@ -21,4 +21,4 @@ var ErrEarlierFormat = errors.New("an earlier version wrote it, in a format that
 	"run `meshwright export` against the earlier version, and `meshwright apply` its output to a new store")
 
 // Format returns the format that the store is at.
-func (s *Set) Format() intent.Format { return s.format }
+func (s *State) Format() intent.Format { return s.format }

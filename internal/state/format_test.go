@@ -9,7 +9,7 @@ import (
 // TestUpgrade checks that a store's format only grows, even across snapshots,
 // and that an upgrade makes no revision.
 func TestUpgrade(t *testing.T) {
-	s := InitialSet()
+	s := Initial()
 	for _, step := range []struct{ to, want intent.Format }{{0, OldestFormat}, {OldestFormat, OldestFormat}, {100, 100}, {99, 100}, {107, 107}} {
 		next, r, err := s.Apply(&Outcome{Format: step.to}, epoch)
 		if err != nil {

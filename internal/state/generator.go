@@ -10,7 +10,7 @@ import (
 
 // GeneratorResults yields the results of all generators for a cluster, in the order of
 // their names.
-func (s *Set) GeneratorResults(cluster intent.Path) iter.Seq[*intent.Object] {
+func (s *State) GeneratorResults(cluster intent.Path) iter.Seq[*intent.Object] {
 	return func(yield func(*intent.Object) bool) {
 		for g := range s.List(intent.KindGenerator, "") {
 			if r := s.Get(intent.GeneratorResultPath(g.Path, cluster)); r != nil && !yield(r) {
@@ -21,7 +21,7 @@ func (s *Set) GeneratorResults(cluster intent.Path) iter.Seq[*intent.Object] {
 }
 
 // precedes reports whether objects that two generators give belong to the first one.
-func (s *Set) precedes(a, b intent.Path) bool {
+func (s *State) precedes(a, b intent.Path) bool {
 	first, second := s.Get(a).Spec.(*intent.GeneratorSpec).Priority, s.Get(b).Spec.(*intent.GeneratorSpec).Priority
 	return first < second || first == second && a < b
 }
@@ -29,7 +29,7 @@ func (s *Set) precedes(a, b intent.Path) bool {
 // OwnerOf returns the intent or generator to which an object of a generator's result
 // belongs on the result's cluster, or "" if the generator may have it. The rules are those
 // for Istio resources, except that a generator never stands in the way of an intent.
-func (s *Set) OwnerOf(result *intent.Object, o *intent.KubernetesObject) intent.Path {
+func (s *State) OwnerOf(result *intent.Object, o *intent.KubernetesObject) intent.Path {
 	namespace, cluster := o.Metadata.Namespace, result.Path.ResultCluster()
 	for other := range s.Lookup(ByIstioResource, o.Key(namespace)) {
 		if s.Get(other).Spec.(*intent.IstioResourceSpec).Clusters.Includes(s.Get(cluster)) {
@@ -40,8 +40,8 @@ func (s *Set) OwnerOf(result *intent.Object, o *intent.KubernetesObject) intent.
 		for other := range s.Lookup(ByHost, host) {
 			return other
 		}
-		for other := range s.Lookup(ByOutboundHost, host) {
-			if contains(s.OutboundClusters(s.Get(other)), cluster) {
+		for other := range s.Lookup(ByExternalServiceHost, host) {
+			if contains(s.ExternalServiceClusters(s.Get(other)), cluster) {
 				return other
 			}
 		}
@@ -51,9 +51,9 @@ func (s *Set) OwnerOf(result *intent.Object, o *intent.KubernetesObject) intent.
 			return other
 		}
 	}
-	for _, inbound := range s.inboundsRoutedBy(o, namespace) {
-		if s.hasRoutesIn(s.Get(inbound), namespace, cluster) {
-			return inbound
+	for _, service := range s.servicesRoutedBy(o, namespace) {
+		if s.hasRoutesIn(s.Get(service), namespace, cluster) {
+			return service
 		}
 	}
 	if isNamespaceSidecar(o) {
@@ -69,13 +69,13 @@ func (s *Set) OwnerOf(result *intent.Object, o *intent.KubernetesObject) intent.
 	return ""
 }
 
-// hasRoutesIn reports whether the routing rules of an inbound lead calls from a namespace
+// hasRoutesIn reports whether the routing rules of a service lead calls from a namespace
 // on a cluster.
-func (s *Set) hasRoutesIn(inbound *intent.Object, namespace string, cluster intent.Path) bool {
-	if !s.isRouted(inbound) {
+func (s *State) hasRoutesIn(service *intent.Object, namespace string, cluster intent.Path) bool {
+	if !s.isRouted(service) {
 		return false
 	}
-	namespaces, clusters := s.callers(inbound)
+	namespaces, clusters := s.callers(service)
 	return namespaces[namespace] && slices.Contains(clusters, cluster)
 }
 
@@ -99,17 +99,17 @@ func addGeneratedKeys(r *intent.GeneratorResultSpec, add func(Index, string)) {
 
 func sidecarKey(namespace string) string { return "sidecar/" + namespace }
 
-// ResultsClaiming yields the results of generators with something that may belong to an
+// ResultsCompetingWith yields the results of generators with something that may belong to an
 // intent or to another generator's result.
-func (s *Set) ResultsClaiming(o *intent.Object) iter.Seq[intent.Path] {
+func (s *State) ResultsCompetingWith(o *intent.Object) iter.Seq[intent.Path] {
 	var keys []string
 	switch spec := o.Spec.(type) {
 	case *intent.IstioResourceSpec:
 		keys = []string{s.istioResourceKey(o)}
-	case *intent.InboundSpec:
+	case *intent.ServiceSpec:
 		host := s.Host(o)
 		keys = []string{host, routedHost(host, ""), spec.ServiceName + "." + s.Namespace(o.Path) + ".svc"}
-	case *intent.OutboundSpec:
+	case *intent.ExternalServiceSpec:
 		keys = []string{spec.ExternalServiceName}
 	case *intent.GroupSpec:
 		keys = []string{sidecarKey(spec.Namespace)}

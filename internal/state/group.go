@@ -9,7 +9,7 @@ import (
 
 // Namespace returns the namespace of the group that p is, or that p is below.
 // It returns "" when there is none.
-func (s *Set) Namespace(p intent.Path) string {
+func (s *State) Namespace(p intent.Path) string {
 	if g := s.Get(p.Group()); g != nil {
 		return g.Spec.(*intent.GroupSpec).Namespace
 	}
@@ -18,7 +18,7 @@ func (s *Set) Namespace(p intent.Path) string {
 
 // GroupsInNamespace returns the groups with a namespace whose apps run on a
 // cluster, in path order.
-func (s *Set) GroupsInNamespace(namespace string, cluster intent.Path) []*intent.Object {
+func (s *State) GroupsInNamespace(namespace string, cluster intent.Path) []*intent.Object {
 	c := s.Get(cluster)
 	if c == nil {
 		return nil
@@ -40,9 +40,9 @@ func (s *Set) GroupsInNamespace(namespace string, cluster intent.Path) []*intent
 	return out
 }
 
-// NamespaceOwner returns the first of the [Set.GroupsInNamespace], to which the Namespace belongs, or "". It
+// NamespaceOwner returns the first of the [State.GroupsInNamespace], to which the Namespace belongs, or "". It
 // does not list the others, because each of them asks.
-func (s *Set) NamespaceOwner(namespace string, cluster intent.Path) (owner intent.Path) {
+func (s *State) NamespaceOwner(namespace string, cluster intent.Path) (owner intent.Path) {
 	c := s.Get(cluster)
 	if c == nil {
 		return ""
@@ -62,7 +62,7 @@ func (s *Set) NamespaceOwner(namespace string, cluster intent.Path) (owner inten
 }
 
 // GroupsWithNamespace yields the groups with a namespace that choose any cluster, each once.
-func (s *Set) GroupsWithNamespace(namespace string) iter.Seq[*intent.Object] {
+func (s *State) GroupsWithNamespace(namespace string) iter.Seq[*intent.Object] {
 	return func(yield func(*intent.Object) bool) {
 		seen := map[intent.Path]bool{}
 		for _, paths := range []iter.Seq[intent.Path]{s.Lookup(ByNamespace, namespace), s.lookupPrefix(ByNamespace, namespace+"/")} {
@@ -77,16 +77,16 @@ func (s *Set) GroupsWithNamespace(namespace string) iter.Seq[*intent.Object] {
 }
 
 // SidecarScopeGroups yields the groups with a namespace that have sidecarScope, in path order.
-func (s *Set) SidecarScopeGroups(namespace string) iter.Seq[*intent.Object] {
+func (s *State) SidecarScopeGroups(namespace string) iter.Seq[*intent.Object] {
 	return s.objectsAt(s.Lookup(BySidecarScope, namespace))
 }
 
 // HasSidecarScope reports whether any group with a namespace has sidecarScope.
-func (s *Set) HasSidecarScope(namespace string) bool { return s.has(BySidecarScope, namespace) }
+func (s *State) HasSidecarScope(namespace string) bool { return s.has(BySidecarScope, namespace) }
 
 // SidecarScopeGroup returns the group for which the Sidecar of a namespace on a
 // cluster is generated: the first group there whose sidecarScope is not left out, or nil.
-func (s *Set) SidecarScopeGroup(namespace string, cluster intent.Path) *intent.Object {
+func (s *State) SidecarScopeGroup(namespace string, cluster intent.Path) *intent.Object {
 	if !s.HasSidecarScope(namespace) {
 		return nil
 	}

@@ -50,7 +50,7 @@ func (h *history) scanBackward(yield func(*HistoryEntry) bool) {
 }
 
 // HistoryHorizon returns the revision up to which the history has dropped entries, or 0 if it is complete.
-func (s *Set) HistoryHorizon() intent.Revision { return s.history.horizon }
+func (s *State) HistoryHorizon() intent.Revision { return s.history.horizon }
 
 // HistoryEntry is one change of one object.
 type HistoryEntry struct {
@@ -67,7 +67,7 @@ type HistoryEntry struct {
 	size        int
 }
 
-// SideEffects holds the changes of a command that are not objects, so that [Set.AsOf] can undo it.
+// SideEffects holds the changes of a command that are not objects, so that [State.AsOf] can undo it.
 type SideEffects struct {
 	ReleasedVIPs []StoredVIP `json:"releasedVips,omitempty"`
 }
@@ -98,11 +98,11 @@ func (tx *Txn) recordHistory(author string, changes []Change) {
 	}
 }
 
-// History yields the known entries of all objects, newest first. Up to [Set.HistoryHorizon] some are missing.
-func (s *Set) History() iter.Seq[*HistoryEntry] { return s.history.scanBackward }
+// History yields the known entries of all objects, newest first. Up to [State.HistoryHorizon] some are missing.
+func (s *State) History() iter.Seq[*HistoryEntry] { return s.history.scanBackward }
 
 // LastChange returns the newest entry, or nil if there is none.
-func (s *Set) LastChange() *HistoryEntry {
+func (s *State) LastChange() *HistoryEntry {
 	for e := range s.History() {
 		return e
 	}
@@ -112,17 +112,17 @@ func (s *Set) LastChange() *HistoryEntry {
 // HistoryOf yields the known entries of one object, newest first, each with the
 // object after it, or nil if it was deleted. It includes entries before a
 // deletion.
-func (s *Set) HistoryOf(p intent.Path) iter.Seq2[*HistoryEntry, *intent.Object] {
+func (s *State) HistoryOf(p intent.Path) iter.Seq2[*HistoryEntry, *intent.Object] {
 	return s.historyOf(func(other intent.Path) bool { return other == p })
 }
 
-// HistoryWithin is like [Set.HistoryOf] for an object and those below it.
-func (s *Set) HistoryWithin(p intent.Path) iter.Seq2[*HistoryEntry, *intent.Object] {
+// HistoryWithin is like [State.HistoryOf] for an object and those below it.
+func (s *State) HistoryWithin(p intent.Path) iter.Seq2[*HistoryEntry, *intent.Object] {
 	return s.historyOf(func(other intent.Path) bool { return other.IsDeletedWith(p) })
 }
 
 // historyOf yields the entries of some objects.
-func (s *Set) historyOf(includes func(intent.Path) bool) iter.Seq2[*HistoryEntry, *intent.Object] {
+func (s *State) historyOf(includes func(intent.Path) bool) iter.Seq2[*HistoryEntry, *intent.Object] {
 	return func(yield func(*HistoryEntry, *intent.Object) bool) {
 		earliest := map[intent.Path]*intent.Object{}
 		for e := range s.History() {
@@ -143,7 +143,7 @@ func (s *Set) historyOf(includes func(intent.Path) bool) iter.Seq2[*HistoryEntry
 
 // LastDeletion returns the entry with which an intent or a project has ended, or nil if the history has
 // none. An intent that only a rollout had ends with that rollout. The path must have no object now.
-func (s *Set) LastDeletion(p intent.Path) *HistoryEntry {
+func (s *State) LastDeletion(p intent.Path) *HistoryEntry {
 	isIntent := func(other intent.Path) bool {
 		return other == p || other.Kind() == intent.KindGroup && other.IsWithin(p)
 	}
@@ -163,7 +163,7 @@ func (s *Set) LastDeletion(p intent.Path) *HistoryEntry {
 
 // Version returns the version of an object with a resourceVersion, or nil if
 // the history does not have it.
-func (s *Set) Version(p intent.Path, version string) *intent.Object {
+func (s *State) Version(p intent.Path, version string) *intent.Object {
 	if o := s.Get(p); o != nil && o.Metadata.ResourceVersion == version {
 		return o
 	}
@@ -183,10 +183,10 @@ func (tx *Txn) breakHistory() {
 	}
 }
 
-// ExactSince returns the first revision from which on [Set.AsOf] has something exactly as it was: all
+// ExactSince returns the first revision from which on [State.AsOf] has something exactly as it was: all
 // that the objects of a cluster depend on, or for "" all intents. If the
 // cluster was registered there, isBeginning is true.
-func (s *Set) ExactSince(cluster intent.Path) (since intent.Revision, isBeginning bool) {
+func (s *State) ExactSince(cluster intent.Path) (since intent.Revision, isBeginning bool) {
 	forAll, _ := open(s.gaps).Get("")
 	own, _ := open(s.gaps).Get(cluster)
 	horizon := s.history.horizon
@@ -202,10 +202,10 @@ func (s *Set) ExactSince(cluster intent.Path) (since intent.Revision, isBeginnin
 	return max(oldest, gap), false
 }
 
-// AsOf returns the Set with the objects of an earlier revision, and the changes that lead
-// from s to it. The Set is for reading. Its other content, such as leases, is that of s.
-// It is accurate only for revisions from [Set.ExactSince] on.
-func (s *Set) AsOf(r intent.Revision) (*Set, []Change) {
+// AsOf returns the State with the objects of an earlier revision, and the changes that lead
+// from s to it. The State is for reading. Its other content, such as leases, is that of s.
+// It is accurate only for revisions from [State.ExactSince] on.
+func (s *State) AsOf(r intent.Revision) (*State, []Change) {
 	tx := begin(s.untracked(), s.at)
 	tx.next.revision = r
 	objects := map[intent.Path]*intent.Object{}
@@ -229,7 +229,7 @@ func (s *Set) AsOf(r intent.Revision) (*Set, []Change) {
 }
 
 // oldestFirst returns the entries in the order of the changes.
-func (s *Set) oldestFirst() []*HistoryEntry {
+func (s *State) oldestFirst() []*HistoryEntry {
 	entries := slices.Collect(s.History())
 	slices.Reverse(entries)
 	return entries

@@ -52,9 +52,9 @@ func specHosts(o *intent.KubernetesObject) []string {
 	return spec.Hosts
 }
 
-// inboundsRoutedBy returns the inbounds whose calls a VirtualService in a namespace may
+// servicesRoutedBy returns the services whose calls a VirtualService in a namespace may
 // route, and nothing for other kinds.
-func (s *Set) inboundsRoutedBy(o *intent.KubernetesObject, namespace string) []intent.Path {
+func (s *State) servicesRoutedBy(o *intent.KubernetesObject, namespace string) []intent.Path {
 	var out []intent.Path
 	hasServiceName := false
 	for _, host := range routedHosts(o, namespace) {
@@ -72,16 +72,16 @@ func (s *Set) inboundsRoutedBy(o *intent.KubernetesObject, namespace string) []i
 	return out
 }
 
-// InboundsRoutedBy returns the inbounds whose calls an Istio resource may route.
-func (s *Set) InboundsRoutedBy(resource *intent.Object) []intent.Path {
-	return s.inboundsRoutedBy(&resource.Spec.(*intent.IstioResourceSpec).Resource, s.ResourceNamespace(resource))
+// ServicesRoutedBy returns the services whose calls an Istio resource may route.
+func (s *State) ServicesRoutedBy(resource *intent.Object) []intent.Path {
+	return s.servicesRoutedBy(&resource.Spec.(*intent.IstioResourceSpec).Resource, s.ResourceNamespace(resource))
 }
 
-// VirtualServicesOf yields the Istio resources that route calls of an inbound's service, each
+// VirtualServicesOf yields the Istio resources that route calls of a service intent's service, each
 // with the host that it names.
-func (s *Set) VirtualServicesOf(in *intent.Object) iter.Seq2[*intent.Object, string] {
+func (s *State) VirtualServicesOf(in *intent.Object) iter.Seq2[*intent.Object, string] {
 	return func(yield func(*intent.Object, string) bool) {
-		service := in.Spec.(*intent.InboundSpec).ServiceName + "." + s.Namespace(in.Path) + ".svc"
+		service := in.Spec.(*intent.ServiceSpec).ServiceName + "." + s.Namespace(in.Path) + ".svc"
 		for _, host := range []string{routedHost(s.Host(in), ""), service} {
 			for resource := range s.Lookup(ByRouteHost, host) {
 				if !yield(s.Get(resource), host) {
@@ -93,8 +93,8 @@ func (s *Set) VirtualServicesOf(in *intent.Object) iter.Seq2[*intent.Object, str
 }
 
 // HasVirtualService reports whether an Istio resource in one of some namespaces of a cluster
-// routes calls of an inbound's service.
-func (s *Set) HasVirtualService(in, cluster *intent.Object, namespaces []string) bool {
+// routes calls of a service intent's service.
+func (s *State) HasVirtualService(in, cluster *intent.Object, namespaces []string) bool {
 	for o := range s.VirtualServicesOf(in) {
 		isDelivered := o.Spec.(*intent.IstioResourceSpec).Clusters.Includes(cluster) && !s.IsLeftOut(o, WholeIntent, cluster.Path)
 		if isDelivered && slices.Contains(namespaces, s.ResourceNamespace(o)) {
@@ -158,13 +158,13 @@ func (f *hostFields) all() []string {
 }
 
 // namedHosts lists the hosts that an intent is for or routes to, in the form of routedHost.
-func (s *Set) namedHosts(o *intent.Object) []string {
+func (s *State) namedHosts(o *intent.Object) []string {
 	var hosts []string
 	namespace := s.Namespace(o.Path)
 	switch spec := o.Spec.(type) {
-	case *intent.InboundSpec:
+	case *intent.ServiceSpec:
 		hosts = []string{s.Host(o), s.ExternalHost(o), spec.ServiceName}
-	case *intent.OutboundSpec:
+	case *intent.ExternalServiceSpec:
 		hosts = []string{spec.ExternalServiceName}
 	case *intent.IstioResourceSpec:
 		var fields hostFields
@@ -190,23 +190,23 @@ func (s *Set) namedHosts(o *intent.Object) []string {
 }
 
 // ResourcesNaming lists the Istio resources that may be for a host, or route to it.
-func (s *Set) ResourcesNaming(host string) []*intent.Object {
+func (s *State) ResourcesNaming(host string) []*intent.Object {
 	out := slices.Collect(s.objectsAt(s.Lookup(ByNamedHost, routedHost(host, ""))))
 	return slices.AppendSeq(out, s.objectsAt(s.Lookup(ByNamedHost, anyHost)))
 }
 
-// RelatedByHost lists the inbounds, outbounds and Istio resources that may name a host
+// RelatedByHost lists the services, external services and Istio resources that may name a host
 // which an intent names, some more than once. It is false if there are more than most, or
 // if its hosts don't limit its effect.
-func (s *Set) RelatedByHost(o *intent.Object, most int) (related []intent.Path, ok bool) {
+func (s *State) RelatedByHost(o *intent.Object, most int) (related []intent.Path, ok bool) {
 	hosts := s.namedHosts(o)
 	if len(hosts) == 0 || hosts[0] == anyHost {
 		return nil, false
 	}
-	lookups := []iter.Seq[intent.Path]{s.Lookup(ByNamedHost, anyHost), s.lookupPrefix(ByOutboundHost, "*"), s.lookupPrefix(ByExternal, "*")}
+	lookups := []iter.Seq[intent.Path]{s.Lookup(ByNamedHost, anyHost), s.lookupPrefix(ByExternalServiceHost, "*"), s.lookupPrefix(ByExternal, "*")}
 	for _, host := range hosts {
 		lookups = append(lookups, s.Lookup(ByNamedHost, host))
-		for _, class := range []Index{ByHost, ByExternal, ByOutboundHost} {
+		for _, class := range []Index{ByHost, ByExternal, ByExternalServiceHost} {
 			lookups = append(lookups, s.lookupPrefix(class, host)) // routedHost cuts off the domain of a cluster
 		}
 		if words := strings.Split(host, "."); len(words) > 1 {

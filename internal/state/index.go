@@ -16,33 +16,33 @@ type Index string
 
 // The indexes.
 const (
-	ByHost            Index = "host"         // global host → inbound
-	ByService         Index = "service"      // namespace/service → inbound
-	ByPodLabel        Index = "pods"         // namespace/appLabel → inbound
-	ByVIP             Index = "vip"          // address → host, or the rollout that has reserved it
-	ByIstioResource   Index = "resource"     // group/Kind/namespace/name → Istio resource
-	ByOutbound        Index = "outbound"     // namespace/host → outbound
-	ByOutboundHost    Index = "outhost"      // outside host → outbound
-	ByOutboundService Index = "outname"      // namespace/service, if the outside host is a Kubernetes name → outbound
-	ByOutboundAddress Index = "outaddress"   // namespace/address/port, if calls are recognized by them → outbound
-	ByOutboundVIP     Index = "outvip"       // outside host that needs virtual addresses → outbound
-	ByEntryHost       Index = "entryhost"    // host of a ServiceEntry → Istio resource
-	ByAuthority       Index = "authority"    // name at which an istiod connects → cluster
-	ByLabel           Index = "label"        // key=value → cluster, unless it is quarantined
-	ByCluster         Index = "cluster"      // cluster → group or Istio resource that names it
-	BySelecting       Index = "selecting"    // "" → group or Istio resource with a selector
-	ByClientGroup     Index = "clientgroup"  // group → client of another group's service
-	ByEntryAddress    Index = "entryaddress" // address of a ServiceEntry → Istio resource
-	ByRuleHost        Index = "rulehost"     // see RuleHosts → Istio resource
+	ByHost                   Index = "host"         // global host → service
+	ByService                Index = "service"      // namespace/service → service intent
+	ByPodLabel               Index = "pods"         // namespace/appLabel → service
+	ByVIP                    Index = "vip"          // address → host, or the rollout that has reserved it
+	ByIstioResource          Index = "resource"     // group/Kind/namespace/name → Istio resource
+	ByExternalService        Index = "outbound"     // namespace/host → external service
+	ByExternalServiceHost    Index = "outhost"      // outside host → external service
+	ByExternalServiceName    Index = "outname"      // namespace/service, if the outside host is a Kubernetes name → external service
+	ByExternalServiceAddress Index = "outaddress"   // namespace/address/port, if calls are recognized by them → external service
+	ByExternalServiceVIP     Index = "outvip"       // outside host that needs virtual addresses → external service
+	ByEntryHost              Index = "entryhost"    // host of a ServiceEntry → Istio resource
+	ByAuthority              Index = "authority"    // name at which an istiod connects → cluster
+	ByLabel                  Index = "label"        // key=value → cluster, unless it is quarantined
+	ByCluster                Index = "cluster"      // cluster → group or Istio resource that names it
+	BySelecting              Index = "selecting"    // "" → group or Istio resource with a selector
+	ByClientGroup            Index = "clientgroup"  // group → client of another group's service
+	ByEntryAddress           Index = "entryaddress" // address of a ServiceEntry → Istio resource
+	ByRuleHost               Index = "rulehost"     // see RuleHosts → Istio resource
 
 	ByRoutedCluster   Index = "routedcluster" // cluster → routing rule that names it
-	ByMirror          Index = "mirror"        // inbound → routing rule that mirrors calls to it
+	ByMirror          Index = "mirror"        // service → routing rule that mirrors calls to it
 	ByRouteHost       Index = "routehost"     // host that a VirtualService routes → Istio resource
 	ByNamedHost       Index = "namedhost"     // see namedHosts → Istio resource
-	ByExternal        Index = "external"      // external name → inbound
-	ByExternalDomain  Index = "externalzone"  // see domainsAbove → inbound
-	ByExternalPort    Index = "externalport"  // exposed plain TCP port → inbound
-	ByCertificate     Index = "certificate"   // see certificateKey → inbound
+	ByExternal        Index = "external"      // external name → service
+	ByExternalDomain  Index = "externalzone"  // see domainsAbove → service
+	ByExternalPort    Index = "externalport"  // exposed plain TCP port → service
+	ByCertificate     Index = "certificate"   // see certificateKey → service
 	ByNamespace       Index = "namespace"     // namespace and cluster, or "" for a selector → group with that namespace
 	ByLogicalCloud    Index = "cloud"         // logical cloud → group that names it
 	BySidecarScope    Index = "scope"         // namespace → group that asks for its sidecarScope
@@ -51,16 +51,16 @@ const (
 	ByGenerated       Index = "generated"     // name or host of a generated object → generator result
 	ByClientNamespace Index = "clientns"      // namespace and group → client of an app of the group that names the namespace
 	ByDataPlane       Index = "dataplane"     // "" → cluster or group that names a data plane
-	ByInstanceHost    Index = "instancehost"  // see hostOfInstance → inbound, outbound or ServiceEntry
-	ByScopeLabel      Index = "scopelabel"    // key of a label → inbound with that scope
-	ByKeySet          Index = "keyset"        // jwksUri → inbound
+	ByInstanceHost    Index = "instancehost"  // see hostOfInstance → service, external service or ServiceEntry
+	ByScopeLabel      Index = "scopelabel"    // key of a label → service with that scope
+	ByKeySet          Index = "keyset"        // jwksUri → service
 	ByActiveRollout   Index = "rollout"       // "" → rollout that has not ended
 	ByRolloutGroup    Index = "rolloutgroup"  // group or cluster → active rollout that writes there
 	ByRolloutShare    Index = "rolloutshare"  // see RolloutShares → rollout
 
-	ByRetainedPods   Index = "retainedpods"   // see [intent.AppPods.Key] → retention
-	ByRetainedHost   Index = "retainedhost"   // former global host → retention
-	ByRetainedServer Index = "retainedserver" // each of its servers, and "" if it has any → retention
+	ByRetainedPods   Index = "retainedpods"   // see [intent.AppPods.Key] → draining route
+	ByRetainedHost   Index = "retainedhost"   // former global host → draining route
+	ByRetainedServer Index = "retainedserver" // each of its servers, and "" if it has any → draining route
 )
 
 func indexKey(c Index, value string, p intent.Path) string {
@@ -69,13 +69,13 @@ func indexKey(c Index, value string, p intent.Path) string {
 
 // Lookup yields the paths that the index has for a class and value, in path
 // order.
-func (s *Set) Lookup(c Index, value string) iter.Seq[intent.Path] {
+func (s *State) Lookup(c Index, value string) iter.Seq[intent.Path] {
 	track(s.reads, c, value)
 	return func(yield func(intent.Path) bool) { s.scanIndex(string(c)+"\x00"+value+"\x00", yield) }
 }
 
 // lookupPrefix yields the paths of all values of a class that have a prefix.
-func (s *Set) lookupPrefix(c Index, prefix string) iter.Seq[intent.Path] {
+func (s *State) lookupPrefix(c Index, prefix string) iter.Seq[intent.Path] {
 	if s.reads != nil {
 		s.reads.add(prefixKey(c, prefix))
 	}
@@ -83,14 +83,14 @@ func (s *Set) lookupPrefix(c Index, prefix string) iter.Seq[intent.Path] {
 }
 
 //go:noinline
-func (s *Set) scanIndex(prefix string, yield func(intent.Path) bool) {
+func (s *State) scanIndex(prefix string, yield func(intent.Path) bool) {
 	open(s.index).Ascend(prefix, func(key string, p intent.Path) bool {
 		return strings.HasPrefix(key, prefix) && yield(p)
 	})
 }
 
 // objectsAt yields the objects at some paths.
-func (s *Set) objectsAt(paths iter.Seq[intent.Path]) iter.Seq[*intent.Object] {
+func (s *State) objectsAt(paths iter.Seq[intent.Path]) iter.Seq[*intent.Object] {
 	return func(yield func(*intent.Object) bool) {
 		for p := range paths {
 			if !yield(s.Get(p)) {
@@ -101,16 +101,16 @@ func (s *Set) objectsAt(paths iter.Seq[intent.Path]) iter.Seq[*intent.Object] {
 }
 
 // has reports whether the index has anything for a class and value.
-func (s *Set) has(c Index, value string) bool {
+func (s *State) has(c Index, value string) bool {
 	for range s.Lookup(c, value) {
 		return true
 	}
 	return false
 }
 
-// keysOf returns the index keys of an object. Those of inbounds, outbounds and
+// keysOf returns the index keys of an object. Those of services, external services and
 // Istio resources also depend on their group's namespace.
-func (s *Set) keysOf(o *intent.Object) []string {
+func (s *State) keysOf(o *intent.Object) []string {
 	var keys []string
 	add := func(c Index, value string) { keys = append(keys, indexKey(c, value, o.Path)) }
 	switch spec := o.Spec.(type) {
@@ -130,8 +130,8 @@ func (s *Set) keysOf(o *intent.Object) []string {
 		if spec.SidecarScope {
 			add(BySidecarScope, spec.Namespace)
 		}
-	case *intent.InboundSpec:
-		s.addInboundKeys(o, spec, add)
+	case *intent.ServiceSpec:
+		s.addServiceKeys(o, spec, add)
 	case *intent.ClientSpec:
 		if spec.Group != nil {
 			add(ByClientGroup, string(spec.Group.Path()))
@@ -139,16 +139,16 @@ func (s *Set) keysOf(o *intent.Object) []string {
 		for _, ns := range spec.Namespaces {
 			add(ByClientNamespace, ns+string(intent.ClientGroup(o)))
 		}
-	case *intent.OutboundSpec:
-		addOutboundKeys(s.Namespace(o.Path), spec, add)
+	case *intent.ExternalServiceSpec:
+		addExternalServiceKeys(s.Namespace(o.Path), spec, add)
 	case *intent.IstioResourceSpec:
 		s.addResourceKeys(o, spec, add)
 	case *intent.GeneratorResultSpec:
 		addGeneratedKeys(spec, add)
 	case *intent.RolloutSpec:
 		addRolloutKeys(spec, add)
-	case *intent.RetentionSpec:
-		addRetentionKeys(spec, add)
+	case *intent.DrainingRouteSpec:
+		addDrainingRouteKeys(spec, add)
 	case *intent.RoleBindingSpec:
 		for _, subject := range spec.Subjects {
 			add(BySubject, subjectKey(subject))
@@ -173,7 +173,7 @@ func (s *Set) keysOf(o *intent.Object) []string {
 	return keys
 }
 
-func (s *Set) addInboundKeys(o *intent.Object, spec *intent.InboundSpec, add func(Index, string)) {
+func (s *State) addServiceKeys(o *intent.Object, spec *intent.ServiceSpec, add func(Index, string)) {
 	add(ByHost, s.Host(o))
 	add(ByInstanceHost, hostOfInstance(s.Host(o)))
 	add(ByService, s.Namespace(o.Path)+"/"+spec.ServiceName)
@@ -203,7 +203,7 @@ func (s *Set) addInboundKeys(o *intent.Object, spec *intent.InboundSpec, add fun
 	}
 }
 
-func (s *Set) addResourceKeys(o *intent.Object, spec *intent.IstioResourceSpec, add func(Index, string)) {
+func (s *State) addResourceKeys(o *intent.Object, spec *intent.IstioResourceSpec, add func(Index, string)) {
 	add(ByIstioResource, s.istioResourceKey(o))
 	for _, h := range s.namedHosts(o) {
 		add(ByNamedHost, h)
@@ -232,7 +232,7 @@ func (s *Set) addResourceKeys(o *intent.Object, spec *intent.IstioResourceSpec, 
 // addClusterKeys adds the keys of the clusters that an object chooses.
 func addClusterKeys(o *intent.Object, add func(Index, string)) {
 	group, isGroup := o.Spec.(*intent.GroupSpec)
-	for _, c := range clusterChoices(o) {
+	for _, c := range clusterSelectors(o) {
 		for _, r := range c.Clusters {
 			if r.ClusterLabel != "" {
 				continue
@@ -253,9 +253,9 @@ func addClusterKeys(o *intent.Object, add func(Index, string)) {
 
 // namespacedObjects returns the objects of a group whose index keys contain its
 // namespace.
-func (s *Set) namespacedObjects(group intent.Path) []*intent.Object {
+func (s *State) namespacedObjects(group intent.Path) []*intent.Object {
 	var out []*intent.Object
-	for _, k := range []intent.Kind{intent.KindInbound, intent.KindOutbound, intent.KindIstioResource} {
+	for _, k := range []intent.Kind{intent.KindService, intent.KindExternalService, intent.KindIstioResource} {
 		for o := range s.List(k, group) {
 			out = append(out, o)
 		}
@@ -265,7 +265,7 @@ func (s *Set) namespacedObjects(group intent.Path) []*intent.Object {
 
 // keysOfAll returns the index keys of several objects, some of which may be
 // nil.
-func (s *Set) keysOfAll(objects []*intent.Object) map[string]intent.Path {
+func (s *State) keysOfAll(objects []*intent.Object) map[string]intent.Path {
 	keys := map[string]intent.Path{}
 	for _, o := range objects {
 		if o == nil {

@@ -18,8 +18,8 @@ func hostOfInstance(host string) string {
 	return ""
 }
 
-// InboundsClaiming yields the inbounds that have a host as their global name, or among their per-cluster names.
-func (s *Set) InboundsClaiming(host string) iter.Seq[intent.Path] {
+// ServicesOwningHost yields the services that have a host as their global name, or among their per-cluster names.
+func (s *State) ServicesOwningHost(host string) iter.Seq[intent.Path] {
 	return func(yield func(intent.Path) bool) {
 		for p := range s.Lookup(ByHost, host) {
 			if !yield(p) {
@@ -27,7 +27,7 @@ func (s *Set) InboundsClaiming(host string) iter.Seq[intent.Path] {
 			}
 		}
 		for p := range s.Lookup(ByHost, hostOfInstance(host)) {
-			if s.Get(p).Spec.(*intent.InboundSpec).PerClusterNames && !yield(p) {
+			if s.Get(p).Spec.(*intent.ServiceSpec).PerClusterNames && !yield(p) {
 				return
 			}
 		}

@@ -7,20 +7,20 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// findOtherIssuerKeys finds inbounds with the same pods that disagree
+// findOtherIssuerKeys finds services with the same pods that disagree
 // on the keys and audiences of an issuer. Istio accepts the tokens that any of
-// them accepts, so one inbound could add keys of its own for an issuer that
+// them accepts, so one service could add keys of its own for an issuer that
 // another one trusts.
 func (f *conflictFinder) findOtherIssuerKeys() {
-	spec := f.own.Spec.(*intent.InboundSpec)
+	spec := f.own.Spec.(*intent.ServiceSpec)
 	if len(spec.JWT) == 0 {
 		return
 	}
-	for other := range f.set.InboundsWithSamePods(f.own) {
+	for other := range f.state.ServicesWithSamePods(f.own) {
 		f.compare(JWTPart, other, func(v *field.Violations, cluster string) {
 			for i, j := range spec.JWT {
 				differs := func(t intent.JWTRule) bool { return t.Issuer == j.Issuer && !acceptsSameTokens(&t, &j) }
-				if slices.ContainsFunc(other.Spec.(*intent.InboundSpec).JWT, differs) {
+				if slices.ContainsFunc(other.Spec.(*intent.ServiceSpec).JWT, differs) {
 					v.In("jwt").At(i).Add("%s has the same pods on cluster %s and takes other tokens of issuer %q: give the same keys and audiences", other.Path, cluster, field.Clip(j.Issuer))
 				}
 			}

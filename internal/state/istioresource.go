@@ -12,7 +12,7 @@ import (
 
 // ResourceNamespace returns the namespace of an Istio resource: its own, or
 // else its group's.
-func (s *Set) ResourceNamespace(o *intent.Object) string {
+func (s *State) ResourceNamespace(o *intent.Object) string {
 	if ns := o.Spec.(*intent.IstioResourceSpec).Resource.Metadata.Namespace; ns != "" {
 		return ns
 	}
@@ -21,25 +21,25 @@ func (s *Set) ResourceNamespace(o *intent.Object) string {
 
 // ResourcesIn yields the Istio resources of an API group and kind in a
 // namespace, for any cluster.
-func (s *Set) ResourcesIn(apiGroup, kind, namespace string) iter.Seq[*intent.Object] {
+func (s *State) ResourcesIn(apiGroup, kind, namespace string) iter.Seq[*intent.Object] {
 	return s.objectsAt(s.lookupPrefix(ByIstioResource, apiGroup+"/"+kind+"/"+namespace+"/"))
 }
 
-// findResourceConflicts finds the Istio resources with the same name, and the outbounds for the hosts of a ServiceEntry.
+// findResourceConflicts finds the Istio resources with the same name, and the external services for the hosts of a ServiceEntry.
 func (f *conflictFinder) findResourceConflicts() {
 	resource := &f.own.Spec.(*intent.IstioResourceSpec).Resource
 	part := WholeIntent
 	if slices.Contains([]string{"AuthorizationPolicy", "PeerAuthentication", "NetworkPolicy"}, resource.Kind) {
 		part = PolicyNamePart
 	}
-	for other := range f.set.objectsAt(f.set.Lookup(ByIstioResource, f.set.istioResourceKey(f.own))) {
+	for other := range f.state.objectsAt(f.state.Lookup(ByIstioResource, f.state.istioResourceKey(f.own))) {
 		f.compare(part, other, func(v *field.Violations, cluster string) {
 			v.In("resource").In("metadata").In("name").Add("%s %s/%s on cluster %s is given by %s",
-				resource.Kind, f.set.ResourceNamespace(f.own), resource.Metadata.Name, cluster, other.Path)
+				resource.Kind, f.state.ResourceNamespace(f.own), resource.Metadata.Name, cluster, other.Path)
 		})
 	}
 	for i, host := range EntryHosts(resource) {
-		for other := range f.set.objectsAt(f.set.Lookup(ByOutboundHost, host)) {
+		for other := range f.state.objectsAt(f.state.Lookup(ByExternalServiceHost, host)) {
 			f.compare(WholeIntent, other, func(v *field.Violations, _ string) {
 				v.In("resource").In("spec").In("hosts").At(i).Add("host %q is claimed by %s", host, other.Path)
 			})
@@ -49,7 +49,7 @@ func (f *conflictFinder) findResourceConflicts() {
 
 // ResourcesWithAddress yields the Istio resources whose ServiceEntry has an address or a range of
 // addresses, however it is written.
-func (s *Set) ResourcesWithAddress(address string) iter.Seq[*intent.Object] {
+func (s *State) ResourcesWithAddress(address string) iter.Seq[*intent.Object] {
 	prefix, _ := PrefixOf(address) // the index has no invalid prefix
 	return s.objectsAt(s.Lookup(ByEntryAddress, prefix.String()))
 }
@@ -84,6 +84,6 @@ func PrefixOf(text string) (netip.Prefix, bool) {
 }
 
 // istioResourceKey returns the identity of an Istio resource within a cluster.
-func (s *Set) istioResourceKey(o *intent.Object) string {
+func (s *State) istioResourceKey(o *intent.Object) string {
 	return o.Spec.(*intent.IstioResourceSpec).Resource.Key(s.ResourceNamespace(o))
 }

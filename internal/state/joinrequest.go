@@ -8,7 +8,7 @@ import (
 )
 
 // SharedToken returns the shared token with an ID, or nil.
-func (s *Set) SharedToken(id string) *intent.SharedTokenSpec {
+func (s *State) SharedToken(id string) *intent.SharedTokenSpec {
 	if o := s.Get(intent.SharedTokenPath(id)); o != nil {
 		return o.Spec.(*intent.SharedTokenSpec)
 	}
@@ -16,7 +16,7 @@ func (s *Set) SharedToken(id string) *intent.SharedTokenSpec {
 }
 
 // JoinRequest returns the join request at a path, or nil if there is none or it has lapsed.
-func (s *Set) JoinRequest(p intent.Path, now time.Time) *intent.JoinRequestSpec {
+func (s *State) JoinRequest(p intent.Path, now time.Time) *intent.JoinRequestSpec {
 	if o := s.Get(p); o != nil && !s.HasLapsed(o, now) {
 		return o.Spec.(*intent.JoinRequestSpec)
 	}
@@ -24,7 +24,7 @@ func (s *Set) JoinRequest(p intent.Path, now time.Time) *intent.JoinRequestSpec 
 }
 
 // JoinRequests yields the join requests of a collection that have not lapsed.
-func (s *Set) JoinRequests(collection intent.Path, now time.Time) iter.Seq2[*intent.Object, *intent.JoinRequestSpec] {
+func (s *State) JoinRequests(collection intent.Path, now time.Time) iter.Seq2[*intent.Object, *intent.JoinRequestSpec] {
 	return func(yield func(*intent.Object, *intent.JoinRequestSpec) bool) {
 		for o := range s.List(intent.KindJoinRequest, collection) {
 			if !s.HasLapsed(o, now) && !yield(o, o.Spec.(*intent.JoinRequestSpec)) {
@@ -36,14 +36,14 @@ func (s *Set) JoinRequests(collection intent.Path, now time.Time) iter.Seq2[*int
 
 // HasLapsed reports whether a join request has expired, or its shared token was revoked. Later
 // requests delete it.
-func (s *Set) HasLapsed(request *intent.Object, now time.Time) bool {
+func (s *State) HasLapsed(request *intent.Object, now time.Time) bool {
 	spec := request.Spec.(*intent.JoinRequestSpec)
 	return !now.Before(spec.ExpiresAt) || spec.SharedToken != "" && s.SharedToken(spec.SharedToken) == nil
 }
 
 // Replace returns the operation that creates or replaces an object which Meshwright writes. It
 // fails with [intent.Precondition] if the object has changed since s.
-func (s *Set) Replace(p intent.Path, spec intent.Spec) intent.Op {
+func (s *State) Replace(p intent.Path, spec intent.Spec) intent.Op {
 	op := intent.Op{Method: intent.Put, Path: p, Object: &intent.Object{Path: p, Metadata: intent.Metadata{Name: p.Name()}, Spec: spec}, IfNoneMatch: true}
 	if old := s.Get(p); old != nil {
 		op.IfNoneMatch, op.IfMatch = false, []string{old.Metadata.ResourceVersion}

@@ -9,26 +9,26 @@ import (
 )
 
 // KeySet returns the stored keys of a jwksUri. It is zero before the outcome of the first fetch is known.
-func (s *Set) KeySet(uri string) intent.KeySetSpec {
+func (s *State) KeySet(uri string) intent.KeySetSpec {
 	if o := s.Get(intent.KeySetPath(uri)); o != nil {
 		return *o.Spec.(*intent.KeySetSpec)
 	}
 	return intent.KeySetSpec{}
 }
 
-// InboundsWithKeySet yields the inbounds that take keys from a jwksUri.
-func (s *Set) InboundsWithKeySet(uri string) iter.Seq[intent.Path] { return s.Lookup(ByKeySet, uri) }
+// ServicesWithKeySet yields the services that take keys from a jwksUri.
+func (s *State) ServicesWithKeySet(uri string) iter.Seq[intent.Path] { return s.Lookup(ByKeySet, uri) }
 
 // KeySetURIs returns the URIs whose keys some cluster needs, in order. They include those of active
-// rollouts. The cost does not depend on how many inbounds have each URI.
-func (s *Set) KeySetURIs() []string {
-	sets := []*Set{s}
+// rollouts. The cost does not depend on how many services have each URI.
+func (s *State) KeySetURIs() []string {
+	states := []*State{s}
 	for _, rollout := range s.ActiveRollouts() {
-		sets = append(sets, s.WithRollout(rollout))
+		states = append(states, s.WithRollout(rollout))
 	}
 	var uris []string
-	for _, set := range sets {
-		for uri := set.nextKeySetURI(""); uri != ""; uri = set.nextKeySetURI(uri) {
+	for _, st := range states {
+		for uri := st.nextKeySetURI(""); uri != ""; uri = st.nextKeySetURI(uri) {
 			uris = append(uris, uri)
 		}
 	}
@@ -39,7 +39,7 @@ func (s *Set) KeySetURIs() []string {
 // nextKeySetURI returns the URI that follows another one in the index, or "".
 //
 //go:noinline
-func (s *Set) nextKeySetURI(after string) (uri string) {
+func (s *State) nextKeySetURI(after string) (uri string) {
 	const prefix = string(ByKeySet) + "\x00"
 	open(s.index).Ascend(prefix+after+"\x01", func(key string, _ intent.Path) bool {
 		if rest, ok := strings.CutPrefix(key, prefix); ok {
@@ -51,12 +51,12 @@ func (s *Set) nextKeySetURI(after string) (uri string) {
 }
 
 // ProjectOfKeySet returns the project with grants that alone takes keys from a jwksUri, or "".
-func (s *Set) ProjectOfKeySet(uri string) (project intent.Path) {
-	inbounds := slices.Collect(s.InboundsWithKeySet(uri))
+func (s *State) ProjectOfKeySet(uri string) (project intent.Path) {
+	services := slices.Collect(s.ServicesWithKeySet(uri))
 	for _, rollout := range s.ActiveRollouts() {
-		inbounds = slices.AppendSeq(inbounds, s.WithRollout(rollout).InboundsWithKeySet(uri))
+		services = slices.AppendSeq(services, s.WithRollout(rollout).ServicesWithKeySet(uri))
 	}
-	for _, p := range inbounds {
+	for _, p := range services {
 		if project != "" && p.Project() != project || s.Project(p) == nil {
 			return ""
 		}

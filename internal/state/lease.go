@@ -11,7 +11,7 @@ import (
 // Lease returns a lease by name, even if it has expired.
 //
 //go:noinline
-func (s *Set) Lease(name string) (intent.Lease, bool) {
+func (s *State) Lease(name string) (intent.Lease, bool) {
 	track(s.reads, leaseSpace, name)
 	return get(s.leases, name)
 }
@@ -19,12 +19,12 @@ func (s *Set) Lease(name string) (intent.Lease, bool) {
 // LeaseCount returns the number of leases, including expired ones.
 //
 //go:noinline
-func (s *Set) LeaseCount() int { return open(s.leases).Len() }
+func (s *State) LeaseCount() int { return open(s.leases).Len() }
 
 // Leases yields all leases, in the order of their names.
 //
 //go:noinline
-func (s *Set) Leases() iter.Seq[intent.Lease] {
+func (s *State) Leases() iter.Seq[intent.Lease] {
 	return func(yield func(intent.Lease) bool) {
 		open(s.leases).Scan(func(_ string, l intent.Lease) bool { return yield(l) })
 	}
@@ -33,7 +33,7 @@ func (s *Set) Leases() iter.Seq[intent.Lease] {
 // CheckLease rejects a write that depends on a lease which somebody else has
 // acquired since. It ignores expiry: a token is valid until the lease is
 // acquired anew or released.
-func (s *Set) CheckLease(l *intent.Lease) error {
+func (s *State) CheckLease(l *intent.Lease) error {
 	if l == nil {
 		return nil
 	}
@@ -46,7 +46,7 @@ func (s *Set) CheckLease(l *intent.Lease) error {
 	return nil
 }
 
-// A LeaseChange acquires, renews or releases a lease. [Set.Apply] evaluates it, because the result depends on the
+// A LeaseChange acquires, renews or releases a lease. [State.Apply] evaluates it, because the result depends on the
 // leader's clock.
 type LeaseChange struct {
 	intent.Lease          // with a token, the change applies only to the lease that has this token

@@ -24,7 +24,7 @@ type Outcome struct {
 	// Writes contains the keys that the outcome changes. The preconditions of later outcomes are compared with them.
 	Writes Keys `json:"writes,omitempty"`
 
-	// Revision and At are provisional: [Set.Apply] replaces them in the objects if other outcomes commit first.
+	// Revision and At are provisional: [State.Apply] replaces them in the objects if other outcomes commit first.
 	// Revision is 0 if the outcome creates no revision.
 	Revision intent.Revision `json:"revision,omitempty"`
 	At       time.Time       `json:"at"`
@@ -33,10 +33,10 @@ type Outcome struct {
 	Objects []StoredObject `json:"objects,omitempty"` // an object without a body is deleted
 	VIPs    []StoredVIP    `json:"vips,omitempty"`    // a zero VIP releases the host's addresses
 
-	ResetClusters []intent.Path          `json:"resetClusters,omitempty"` // their status is deleted
-	Tombstones    []Tombstone            `json:"tombstones,omitempty"`
-	Claim         *intent.ClaimStatus    `json:"claim,omitempty"`
-	Statuses      []intent.ClusterStatus `json:"statuses,omitempty"`
+	ResetClusters []intent.Path              `json:"resetClusters,omitempty"` // their status is deleted
+	Tombstones    []Tombstone                `json:"tombstones,omitempty"`
+	Claim         *intent.RegistrationStatus `json:"claim,omitempty"`
+	Statuses      []intent.ClusterStatus     `json:"statuses,omitempty"`
 
 	RetiredAuthorities *[]string        `json:"retiredAuthorities,omitempty"`
 	Lease              *LeaseChange     `json:"lease,omitempty"`
@@ -48,7 +48,7 @@ type Outcome struct {
 	StoreID        string        `json:"storeId,omitempty"` // applies only if the store has no ID yet
 	Format         intent.Format `json:"format,omitempty"`  // raises the store's format
 	Chunk          *Chunk        `json:"chunk,omitempty"`
-	RequestsDigest bool          `json:"requestsDigest,omitempty"` // each member computes its [Set.Digest] at this entry
+	RequestsDigest bool          `json:"requestsDigest,omitempty"` // each member computes its [State.Digest] at this entry
 
 	// TraceParent is the W3C trace context of the write, or "" if the trace is not sampled.
 	TraceParent string `json:"traceparent,omitempty"`
@@ -84,17 +84,17 @@ func DecodeOutcome(entry []byte, newest intent.Format) (*Outcome, error) {
 
 // Result describes an applied outcome.
 type Result struct {
-	Revision intent.Revision // of the Set after the outcome
+	Revision intent.Revision // of the State after the outcome
 	Changes  []Change        // in the order of the outcome's objects
 	Lease    *intent.Lease   // that was granted or renewed
 }
 
-// Apply returns the Set after an outcome. appendedAt is the time at which the leader appended the outcome to the
+// Apply returns the State after an outcome. appendedAt is the time at which the leader appended the outcome to the
 // log. The result depends only on the arguments. The caller must not modify the outcome afterwards.
 //
 // If the error is [ErrStale], or an [intent.Error] about a lease, no part of the outcome was applied. After any
 // other error the node must stop.
-func (s *Set) Apply(o *Outcome, appendedAt time.Time) (*Set, Result, error) {
+func (s *State) Apply(o *Outcome, appendedAt time.Time) (*State, Result, error) {
 	unchanged := Result{Revision: s.revision}
 	switch {
 	case o.Chunk != nil:
@@ -151,10 +151,10 @@ func (tx *Txn) apply(o *Outcome) ([]Change, error) {
 		tx.updateStatus(update)
 	}
 	if o.Claim != nil {
-		tx.PutClaim(o.Claim)
+		tx.PutRegistration(o.Claim)
 	}
 	if o.RetiredAuthorities != nil {
-		tx.next.retiredAuthorities = *o.RetiredAuthorities
+		tx.next.retiredCAs = *o.RetiredAuthorities
 	}
 	if o.Settings != nil {
 		tx.applySettings(*o.Settings)

@@ -44,9 +44,9 @@ func TestDecodeOutcomeRefuses(t *testing.T) {
 // examples returns outcomes with every field, by the names of their golden files.
 func examples() map[string]*Outcome {
 	a, rollout := clusterPath("a"), intent.RolloutPath(7)
-	put := putClusters(NewSet(), "a")
+	put := putClusters(New(), "a")
 	put.Precondition, put.By, put.TraceParent = Precondition{1, Keys{5, 6}}, "ann", "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01"
-	put.VIPs = []StoredVIP{{"a.example", NewSet().VIPAt(1)}, {Host: "b.example"}}
+	put.VIPs = []StoredVIP{{"a.example", New().VIPAt(1)}, {Host: "b.example"}}
 	put.Receipt = &Receipt{ID: "key", Tenant: a, Digest: "0f1e", Effects: "c", Rollout: rollout}
 	ops := []intent.Op{{Method: intent.Put, Path: a, Object: put.Objects[0].Body}}
 	acknowledged := intent.Acknowledgment{Version: "9b74", Revision: 7, At: epoch}
@@ -58,7 +58,7 @@ func examples() map[string]*Outcome {
 			Strategy: waves.Strategy{Waves: []waves.Wave{{Percent: 10}}, Soak: "1m", Absent: waves.Absence{Policy: waves.Skip}, Metric: &waves.Metric{Query: "up", Min: new(0.0)}},
 			Progress: waves.Progress{Steps: []waves.Step{{Wave: 1, Clusters: []string{"acme/a"}, Required: map[waves.Phase][]string{waves.Progressing: {"acme/a"}}}}},
 		}}}}},
-		"status": {Claim: &intent.ClaimStatus{Cluster: a}, Statuses: []intent.ClusterStatus{{
+		"status": {Claim: &intent.RegistrationStatus{Cluster: a}, Statuses: []intent.ClusterStatus{{
 			Cluster: a, Types: map[string]intent.Acknowledgment{"g/A": acknowledged, "g/B": acknowledged}, Snapshot: &acknowledged,
 			Facts: &intent.FactsStatus{Digest: "51c0", At: epoch, Facts: &intent.ClusterFacts{}},
 			Installer: &intent.InstallerStatus{
@@ -72,7 +72,7 @@ func examples() map[string]*Outcome {
 		}}},
 		"lease":    {Lease: &LeaseChange{Lease: intent.Lease{Name: "deploy", Holder: "pod-1", Duration: "15s", Token: 7}, IsRelease: true, Expired: []string{"old"}}},
 		"settings": {Writes: Keys{wildcardKey}, Settings: new(intent.DefaultSettings())},
-		"fork":     {Writes: Keys{wildcardKey}, RetiredAuthorities: &[]string{}, Fork: &Fork{timeline.Timeline{ID: "0f1e"}, slices.Collect(NewSet().Records())}},
+		"fork":     {Writes: Keys{wildcardKey}, RetiredAuthorities: &[]string{}, Fork: &Fork{timeline.Timeline{ID: "0f1e"}, slices.Collect(New().Records())}},
 		"store":    {StoreID: "0f1e", Format: NewestFormat, RequestsDigest: true},
 		"chunk":    {Chunk: &Chunk{ID: "0f1e", Number: 3, IsLast: true, Data: []byte("data")}},
 	}
@@ -108,7 +108,7 @@ func TestLeaderTime(t *testing.T) {
 		lease    *LeaseChange
 		at, want time.Time
 	}{{nil, early, early}, {nil, late, leader}, {lease, early, leader}, {lease, late, leader}} {
-		if s, _, err := NewSet().Apply(&Outcome{Writes: Keys{1}, At: c.at, Lease: c.lease}, leader); !s.Time().Equal(c.want) {
+		if s, _, err := New().Apply(&Outcome{Writes: Keys{1}, At: c.at, Lease: c.lease}, leader); !s.Time().Equal(c.want) {
 			t.Errorf("%+v: the time is %s (error %v)", c, s.Time(), err)
 		}
 	}
@@ -121,7 +121,7 @@ func FuzzDecodeOutcome(f *testing.F) {
 	for _, o := range []StoredObject{{Path: "/x"}, {intent.RolloutPath(7), &intent.Object{Spec: &intent.RolloutSpec{}}}} {
 		f.Add(mustEncode(f, &Outcome{Writes: Keys{1}, Objects: []StoredObject{o}}))
 	}
-	base := mustApply(f, NewSet(), putClusters(NewSet(), "a"))
+	base := mustApply(f, New(), putClusters(New(), "a"))
 	f.Fuzz(func(t *testing.T, entry []byte) {
 		o, err := DecodeOutcome(entry, NewestFormat)
 		if err != nil {

@@ -9,9 +9,9 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// ForCluster returns the Set from which the objects of a cluster are generated: s with the changes
-// of the rollouts that have reached the cluster. Clusters with the same rollouts get the same Set.
-func (s *Set) ForCluster(cluster intent.Path) *Set {
+// ForCluster returns the State from which the objects of a cluster are generated: s with the changes
+// of the rollouts that have reached the cluster. Clusters with the same rollouts get the same State.
+func (s *State) ForCluster(cluster intent.Path) *State {
 	if s.overlays != nil {
 		return s
 	}
@@ -25,19 +25,19 @@ func (s *Set) ForCluster(cluster intent.Path) *Set {
 }
 
 // WithRollout returns s with the resolved change of an active rollout, at the same revision and for reading.
-func (s *Set) WithRollout(o *intent.Object) *Set {
+func (s *State) WithRollout(o *intent.Object) *State {
 	s.staged.mu.Lock()
 	defer s.staged.mu.Unlock()
 	r, known := o.Spec.(*intent.RolloutSpec), s.staged.byRollout[o.Path]
-	isReusable := known.set != nil && known.set.overlays[o.Path] == r.Resolved
+	isReusable := known.state != nil && known.state.overlays[o.Path] == r.Resolved
 	if isReusable && len(known.missed) == 0 {
-		return known.set
+		return known.state
 	}
 
 	out := s.withoutCaches()
 	var tx *Txn
 	if isReusable && !known.missesWriteTo(r.Resolved) {
-		tx, out.staged = known.catchUp(s, r), known.set.staged.after(known.missed...)
+		tx, out.staged = known.catchUp(s, r), known.state.staged.after(known.missed...)
 	} else {
 		tx = begin(s.untracked(), s.at)
 		for _, op := range r.Resolved.Ops {
@@ -51,14 +51,14 @@ func (s *Set) WithRollout(o *intent.Object) *Set {
 	out.overlays = map[intent.Path]*intent.ResolvedChange{o.Path: r.Resolved}
 	maps.Copy(out.overlays, s.overlays)
 
-	s.staged.put(o.Path, stagedSet{set: out})
+	s.staged.put(o.Path, stagedState{state: out})
 	return out
 }
 
-// RolloutPathsApart returns the paths of the objects that may differ between two Sets because they contain
-// different changes from [Set.WithRollout].
-func (s *Set) RolloutPathsApart(other *Set) (paths []intent.Path) {
-	for _, pair := range [][2]*Set{{s, other}, {other, s}} {
+// RolloutPathsApart returns the paths of the objects that may differ between two States because they contain
+// different changes from [State.WithRollout].
+func (s *State) RolloutPathsApart(other *State) (paths []intent.Path) {
+	for _, pair := range [][2]*State{{s, other}, {other, s}} {
 		for rollout, change := range pair[0].overlays {
 			if pair[1].overlays[rollout] != change {
 				paths = append(paths, intent.PathsOf(change.Ops)...)
@@ -68,53 +68,53 @@ func (s *Set) RolloutPathsApart(other *Set) (paths []intent.Path) {
 	return paths
 }
 
-// stagedSets caches the results of [Set.WithRollout]. Each Set inherits them from the one before, so that the
+// stagedStates caches the results of [State.WithRollout]. Each State inherits them from the one before, so that the
 // cost of a write doesn't depend on the size of unrelated rollouts.
-type stagedSets struct {
+type stagedStates struct {
 	mu        sync.Mutex // guards byRollout
-	byRollout map[intent.Path]stagedSet
+	byRollout map[intent.Path]stagedState
 }
 
-// A stagedSet is a result of [Set.WithRollout], with the outcomes that were applied since.
-type stagedSet struct {
-	set    *Set
+// A stagedState is a result of [State.WithRollout], with the outcomes that were applied since.
+type stagedState struct {
+	state  *State
 	missed []*Outcome
 }
 
 // maxMissedOutcomes limits how long an unused result is kept.
 const maxMissedOutcomes = 256
 
-func (c *stagedSets) put(rollout intent.Path, staged stagedSet) {
+func (c *stagedStates) put(rollout intent.Path, staged stagedState) {
 	if c.byRollout == nil {
-		c.byRollout = map[intent.Path]stagedSet{}
+		c.byRollout = map[intent.Path]stagedState{}
 	}
 	c.byRollout[rollout] = staged
 }
 
-// after returns the cache for the Set after some outcomes.
-func (c *stagedSets) after(outcomes ...*Outcome) *stagedSets {
+// after returns the cache for the State after some outcomes.
+func (c *stagedStates) after(outcomes ...*Outcome) *stagedStates {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	next := &stagedSets{}
+	next := &stagedStates{}
 	for rollout, known := range c.byRollout {
 		if len(known.missed)+len(outcomes) <= maxMissedOutcomes {
-			next.put(rollout, stagedSet{known.set, slices.Concat(known.missed, outcomes)})
+			next.put(rollout, stagedState{known.state, slices.Concat(known.missed, outcomes)})
 		}
 	}
 	return next
 }
 
 // missesWriteTo reports whether a missed outcome has changed one of a rollout's objects, or everything.
-func (st stagedSet) missesWriteTo(change *intent.ResolvedChange) bool {
+func (st stagedState) missesWriteTo(change *intent.ResolvedChange) bool {
 	isInRollout := func(o StoredObject) bool { return Keys{hashKey(objectSpace, o.Path)}.intersects(change.Keys) }
 	return slices.ContainsFunc(st.missed, func(o *Outcome) bool {
 		return o.Settings != nil || o.Fork != nil || slices.ContainsFunc(o.Objects, isInRollout)
 	})
 }
 
-// catchUp copies the objects and addresses of the missed outcomes from the current Set.
-func (st stagedSet) catchUp(current *Set, r *intent.RolloutSpec) *Txn {
-	tx := begin(st.set, current.at)
+// catchUp copies the objects and addresses of the missed outcomes from the current State.
+func (st stagedState) catchUp(current *State, r *intent.RolloutSpec) *Txn {
+	tx := begin(st.state, current.at)
 	for _, outcome := range st.missed {
 		for _, o := range outcome.Objects {
 			tx.replace(o.Path, current.Get(o.Path))

@@ -9,33 +9,33 @@ import (
 )
 
 // ClustersOfApp returns the clusters on which a group's app runs, in path
-// order. Callers must not modify the list, see [Set.SelectClusters].
-func (s *Set) ClustersOfApp(group intent.Path, app string) []intent.Path {
+// order. Callers must not modify the list, see [State.SelectClusters].
+func (s *State) ClustersOfApp(group intent.Path, app string) []intent.Path {
 	return s.SelectClusters(s.Placement(group, app))
 }
 
 // IsAppOnCluster reports whether a group's app is placed on a cluster. It does
 // not look at the other clusters, of which there may be thousands.
-func (s *Set) IsAppOnCluster(group intent.Path, app string, cluster *intent.Object) bool {
+func (s *State) IsAppOnCluster(group intent.Path, app string, cluster *intent.Object) bool {
 	return s.Includes(s.Placement(group, app), cluster)
 }
 
 // Placement returns the clusters that a group chooses for an app. It is empty
 // if the app has no placement.
-func (s *Set) Placement(group intent.Path, app string) intent.ClusterChoice {
+func (s *State) Placement(group intent.Path, app string) intent.ClusterSelector {
 	if g := s.Get(group); g != nil {
 		for _, p := range g.Spec.(*intent.GroupSpec).Placements {
 			if p.App == app {
-				return p.Choice()
+				return p.ClusterSelector()
 			}
 		}
 	}
-	return intent.ClusterChoice{}
+	return intent.ClusterSelector{}
 }
 
 // clustersByLabel returns the clusters that match a selector. It looks up the
 // clusters with one of the labels, then filters them by the others.
-func (s *Set) clustersByLabel(sel *intent.Selector) []intent.Path {
+func (s *State) clustersByLabel(sel *intent.Selector) []intent.Path {
 	if sel == nil || len(sel.MatchLabels) == 0 {
 		return nil
 	}
@@ -51,13 +51,13 @@ func (s *Set) clustersByLabel(sel *intent.Selector) []intent.Path {
 
 // LabeledClusters returns the clusters of a provider that have a label without a value,
 // in path order.
-func (s *Set) LabeledClusters(provider, label string) []intent.Path {
+func (s *State) LabeledClusters(provider, label string) []intent.Path {
 	return slices.DeleteFunc(slices.Collect(s.Lookup(ByLabel, label+"=")), func(p intent.Path) bool { return p.Segment(2) != provider })
 }
 
 // SelectingByLabel yields the groups and Istio resources that may choose a cluster with
 // any of the given sets of labels because of them.
-func (s *Set) SelectingByLabel(labels ...map[string]string) iter.Seq[*intent.Object] {
+func (s *State) SelectingByLabel(labels ...map[string]string) iter.Seq[*intent.Object] {
 	return func(yield func(*intent.Object) bool) {
 		for p := range s.Lookup(BySelecting, "") {
 			o := s.Get(p)
@@ -70,12 +70,12 @@ func (s *Set) SelectingByLabel(labels ...map[string]string) iter.Seq[*intent.Obj
 
 // IsChosenByName reports whether a group or an Istio resource names a cluster. Otherwise its provider and
 // its labels alone decide which of them choose it.
-func (s *Set) IsChosenByName(cluster intent.Path) bool { return s.has(ByCluster, string(cluster)) }
+func (s *State) IsChosenByName(cluster intent.Path) bool { return s.has(ByCluster, string(cluster)) }
 
 // MissingClusters returns the clusters that a group, an Istio resource or a routing rule names, but that don't exist.
-func (s *Set) MissingClusters(o *intent.Object) (missing []intent.Path) {
-	for _, choice := range clusterChoices(o) {
-		for _, ref := range choice.Clusters {
+func (s *State) MissingClusters(o *intent.Object) (missing []intent.Path) {
+	for _, selector := range clusterSelectors(o) {
+		for _, ref := range selector.Clusters {
 			if ref.ClusterLabel == "" && s.Get(ref.Path()) == nil {
 				missing = append(missing, ref.Path())
 			}
@@ -93,7 +93,7 @@ func (s *Set) MissingClusters(o *intent.Object) (missing []intent.Path) {
 
 // SelectingCluster yields the groups and Istio resources that choose a cluster,
 // by name or by label.
-func (s *Set) SelectingCluster(cluster intent.Path) iter.Seq[*intent.Object] {
+func (s *State) SelectingCluster(cluster intent.Path) iter.Seq[*intent.Object] {
 	return func(yield func(*intent.Object) bool) {
 		c := s.Get(cluster)
 		if c.IsQuarantined() {
@@ -118,28 +118,28 @@ func (s *Set) SelectingCluster(cluster intent.Path) iter.Seq[*intent.Object] {
 // selectsLabels reports whether the object chooses a cluster with these labels because of them,
 // if the cluster has the right provider.
 func selectsLabels(o *intent.Object, labels map[string]string) bool {
-	return slices.ContainsFunc(clusterChoices(o), func(c intent.ClusterChoice) bool { return c.MatchesLabels(labels, "") })
+	return slices.ContainsFunc(clusterSelectors(o), func(c intent.ClusterSelector) bool { return c.MatchesLabels(labels, "") })
 }
 
 // choosesByLabel reports whether the object chooses a cluster because of its labels.
 func choosesByLabel(o *intent.Object, cluster *intent.Object) bool {
 	provider := cluster.Path.Segment(2)
-	return slices.ContainsFunc(clusterChoices(o), func(c intent.ClusterChoice) bool {
+	return slices.ContainsFunc(clusterSelectors(o), func(c intent.ClusterSelector) bool {
 		return c.MatchesLabels(cluster.Metadata.Labels, provider)
 	})
 }
 
-// clusterChoices returns all choices of clusters in the object.
-func clusterChoices(o *intent.Object) []intent.ClusterChoice {
+// clusterSelectors returns all selectors of clusters in the object.
+func clusterSelectors(o *intent.Object) []intent.ClusterSelector {
 	switch spec := o.Spec.(type) {
 	case *intent.GroupSpec:
-		out := make([]intent.ClusterChoice, len(spec.Placements))
+		out := make([]intent.ClusterSelector, len(spec.Placements))
 		for i, p := range spec.Placements {
-			out[i] = p.Choice()
+			out[i] = p.ClusterSelector()
 		}
 		return out
 	case *intent.IstioResourceSpec:
-		return []intent.ClusterChoice{spec.Clusters}
+		return []intent.ClusterSelector{spec.Clusters}
 	}
 	return nil
 }

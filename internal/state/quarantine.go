@@ -2,7 +2,7 @@ package state
 
 import "github.com/meshwright/meshwright/api/intent"
 
-// A quarantined cluster keeps its record, and the store treats it as absent otherwise: no choice
+// A quarantined cluster keeps its record, and the store treats it as absent otherwise: no selector
 // includes it, so it has no objects and is in no other cluster's, and its roles don't count. The mark
 // is metadata that only the command Quarantine writes. No file, rollback or rollout can carry it away.
 //
@@ -10,7 +10,7 @@ import "github.com/meshwright/meshwright/api/intent"
 // trust domains of registered clusters.
 
 // IsQuarantined reports whether a cluster exists and is quarantined.
-func (s *Set) IsQuarantined(cluster intent.Path) bool { return s.Get(cluster).IsQuarantined() }
+func (s *State) IsQuarantined(cluster intent.Path) bool { return s.Get(cluster).IsQuarantined() }
 
 // ChangesQuarantine reports whether the change starts or ends the quarantine of a cluster that stays registered.
 func (c Change) ChangesQuarantine() bool {
@@ -18,7 +18,7 @@ func (c Change) ChangesQuarantine() bool {
 }
 
 // CheckQuarantine returns an [intent.Error] if a cluster is quarantined.
-func (s *Set) CheckQuarantine(cluster intent.Path) error {
+func (s *State) CheckQuarantine(cluster intent.Path) error {
 	if !s.IsQuarantined(cluster) {
 		return nil
 	}

@@ -49,18 +49,18 @@ func hashKey[Space, Name ~string](space Space, name Name) uint64 {
 
 // The key spaces. In addition, each kind of object has one for its lists, and each index has one.
 const (
-	objectSpace    = "/object"
-	addressSpace   = "/address"
-	tombstoneSpace = "/tombstone"
-	claimSpace     = "/claim"
-	leaseSpace     = "/lease"
-	receiptSpace   = "/receipt"
-	settingsSpace  = "/settings" // only the wildcard writes it
-	usageSpace     = "/usage"
+	objectSpace       = "/object"
+	addressSpace      = "/address"
+	tombstoneSpace    = "/tombstone"
+	registrationSpace = "/claim"
+	leaseSpace        = "/lease"
+	receiptSpace      = "/receipt"
+	settingsSpace     = "/settings" // only the wildcard writes it
+	usageSpace        = "/usage"
 )
 
 // listDepths are the numbers of path segments at which lists are tracked: the whole store, a project, a
-// group, an inbound and a client.
+// group, a service and a client.
 var listDepths = []int{0, 3, 8, 12, 14}
 
 // listKeys yields the keys of the lists that contain the objects of a kind with a path prefix, the narrowest last.
@@ -83,7 +83,7 @@ func listKeys(kind intent.Kind, prefix string) iter.Seq[uint64] {
 func kindKey(kind intent.Kind) uint64 { return hashKey(kind, "/") }
 
 // prefixKey returns the key for scans of an index by prefix. A value has the same key as the prefixes by which
-// [Set.lookupPrefix] finds it.
+// [State.lookupPrefix] finds it.
 func prefixKey(index Index, value string) uint64 {
 	end := strings.IndexAny(value, "/*")
 	if index == ByIstioResource {
@@ -142,16 +142,16 @@ func track[Space, Name ~string](s *keySet, space Space, name Name) {
 	}
 }
 
-// WithReadSet returns a copy of s that records which parts of the state its queries read. The Sets that are
+// WithReadSet returns a copy of s that records which parts of the state its queries read. The States that are
 // derived from the copy add to the same read set.
-func (s *Set) WithReadSet() *Set {
+func (s *State) WithReadSet() *State {
 	out := s.withoutCaches() // a cached result would hide its reads
 	out.reads = newKeySet()
 	return out
 }
 
-// untracked returns a Set whose reads are not recorded.
-func (s *Set) untracked() *Set {
+// untracked returns a State whose reads are not recorded.
+func (s *State) untracked() *State {
 	if s.reads == nil {
 		return s
 	}
@@ -161,8 +161,8 @@ func (s *Set) untracked() *Set {
 }
 
 // MayDependOn reports whether the queries so far might have had other results with the change of an active
-// rollout. It is always true for a Set without a read set.
-func (s *Set) MayDependOn(rollout *intent.Object) bool {
+// rollout. It is always true for a State without a read set.
+func (s *State) MayDependOn(rollout *intent.Object) bool {
 	keys := rollout.Spec.(*intent.RolloutSpec).Resolved.Keys
 	if s.reads == nil || s.reads.contains(wildcardKey) {
 		return true
@@ -199,7 +199,7 @@ type Precondition struct {
 }
 
 // meets reports whether a precondition holds.
-func (s *Set) meets(p Precondition) bool {
+func (s *State) meets(p Precondition) bool {
 	if len(p.Reads) == 0 {
 		return true
 	}

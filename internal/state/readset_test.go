@@ -6,9 +6,9 @@ import (
 	"testing"
 )
 
-// TestPrecondition has three write sets, of which the Set has dropped the first.
+// TestPrecondition has three write sets, of which the State has dropped the first.
 func TestPrecondition(t *testing.T) {
-	s := NewSet()
+	s := New()
 	for _, keys := range []Keys{slices.Repeat(Keys{1}, maxRecentKeys), {2}, {3}} {
 		s = mustApply(t, s, &Outcome{Writes: keys})
 	}
@@ -26,8 +26,8 @@ func TestPrecondition(t *testing.T) {
 		"a current wildcard":   {Precondition{3, Keys{wildcardKey}}, nil},
 		"a future sequence":    {Precondition{4, Keys{9}}, ErrStale},
 	} {
-		for node, set := range map[string]*Set{"running": s, "restarted": restore(t, s)} {
-			if _, _, err := set.Apply(&Outcome{Precondition: c.Precondition, Writes: Keys{4}}, epoch); !errors.Is(err, c.want) {
+		for node, st := range map[string]*State{"running": s, "restarted": restore(t, s)} {
+			if _, _, err := st.Apply(&Outcome{Precondition: c.Precondition, Writes: Keys{4}}, epoch); !errors.Is(err, c.want) {
 				t.Errorf("%s on a %s node: error %v, want %v", name, node, err, c.want)
 			}
 		}

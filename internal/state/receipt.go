@@ -21,7 +21,7 @@ type Receipt struct {
 	ID       string          `json:"id"`
 	Tenant   intent.Path     `json:"tenant,omitempty"`
 	Digest   string          `json:"digest"`            // of the request
-	Revision intent.Revision `json:"revision"`          // set by [Set.Apply]
+	Revision intent.Revision `json:"revision"`          // set by [State.Apply]
 	Effects  string          `json:"effects,omitempty"` // the first letter of the effect of each operation
 	Rollout  intent.Path     `json:"rollout,omitempty"` // that the write started
 }
@@ -36,7 +36,7 @@ func idKey(tenant intent.Path, id string) string { return string(tenant) + "\x00
 func seqKey(tenant intent.Path, seq uint64) string { return idKey(tenant, fmt.Sprintf("%016x", seq)) }
 
 // Receipt returns the receipt for a tenant's idempotency key, and whether there is one.
-func (s *Set) Receipt(tenant intent.Path, id string) (Receipt, bool) {
+func (s *State) Receipt(tenant intent.Path, id string) (Receipt, bool) {
 	track(s.reads, receiptSpace, idKey(tenant, id))
 	r, ok := get(s.byID, idKey(tenant, id))
 	return r.Receipt, ok
@@ -57,7 +57,7 @@ func (tx *Txn) applyReceipt(r Receipt) {
 
 // addReceipt adds a receipt, and drops the tenant's oldest one if it has too many. The
 // trees must be writable.
-func (s *Set) addReceipt(c Receipt) {
+func (s *State) addReceipt(c Receipt) {
 	byID, bySeq, seq := open(s.byID), open(s.bySeq), uint64(0)
 	bySeq.Descend(idKey(c.Tenant, "~"), func(key, id string) bool {
 		if strings.HasPrefix(key, idKey(c.Tenant, "")) {
@@ -81,7 +81,7 @@ func (s *Set) addReceipt(c Receipt) {
 // scanReceipts yields the receipts of each tenant, the oldest first.
 //
 //go:noinline
-func (s *Set) scanReceipts(yield func(Receipt) bool) {
+func (s *State) scanReceipts(yield func(Receipt) bool) {
 	open(s.bySeq).Scan(func(_, id string) bool {
 		c, _ := open(s.byID).Get(id)
 		return yield(c.Receipt)

@@ -17,28 +17,28 @@ import (
 	"github.com/meshwright/meshwright/internal/timeline"
 )
 
-// Record is one piece of a Set in a Raft snapshot or a backup. The order is: the
+// Record is one piece of a State in a Raft snapshot or a backup. The order is: the
 // header, the objects with parents before children, virtual addresses,
 // the status of clusters, leases, receipts, the history with the oldest entry first, and
 // finally the data for writes in progress.
 //
 // The json tags are part of the store's format. Package raftstore/archive writes the records to files.
 type Record struct {
-	Header       *Header               `json:"header,omitempty"`
-	Object       *StoredObject         `json:"object,omitempty"`
-	VIP          *StoredVIP            `json:"vip,omitempty"`
-	Status       *intent.ClusterStatus `json:"status,omitempty"`
-	Receipt      *Receipt              `json:"receipt,omitempty"`
-	Tombstone    *Tombstone            `json:"tombstone,omitempty"`
-	Claim        *intent.ClaimStatus   `json:"claim,omitempty"`
-	HistoryEntry *StoredHistoryEntry   `json:"edit,omitempty"`
-	HistoryGap   *HistoryGap           `json:"historyGap,omitempty"`
-	Chunk        *Chunk                `json:"chunk,omitempty"`
-	Writes       Keys                  `json:"writes,omitempty"` // of a recent outcome
-	Lease        *intent.Lease         `json:"lease,omitempty"`
+	Header       *Header                    `json:"header,omitempty"`
+	Object       *StoredObject              `json:"object,omitempty"`
+	VIP          *StoredVIP                 `json:"vip,omitempty"`
+	Status       *intent.ClusterStatus      `json:"status,omitempty"`
+	Receipt      *Receipt                   `json:"receipt,omitempty"`
+	Tombstone    *Tombstone                 `json:"tombstone,omitempty"`
+	Claim        *intent.RegistrationStatus `json:"claim,omitempty"`
+	HistoryEntry *StoredHistoryEntry        `json:"edit,omitempty"`
+	HistoryGap   *HistoryGap                `json:"historyGap,omitempty"`
+	Chunk        *Chunk                     `json:"chunk,omitempty"`
+	Writes       Keys                       `json:"writes,omitempty"` // of a recent outcome
+	Lease        *intent.Lease              `json:"lease,omitempty"`
 }
 
-// Header has the fields of a Set that belong to no object.
+// Header has the fields of a State that belong to no object.
 type Header struct {
 	Format   intent.Format   `json:"format"`
 	Revision intent.Revision `json:"revision"`
@@ -87,14 +87,14 @@ type StoredHistoryEntry struct {
 	SideEffects *SideEffects  `json:"sideEffects,omitempty"`
 }
 
-// Records yields the whole Set, for [FromRecords] to read. The order is the
+// Records yields the whole State, for [FromRecords] to read. The order is the
 // same on every node.
 //
 //go:noinline
-func (s *Set) Records() iter.Seq[Record] {
+func (s *State) Records() iter.Seq[Record] {
 	return func(yield func(Record) bool) {
 		header := &Header{Format: s.format, Revision: s.revision, At: s.at, Settings: s.settings, StoreID: s.storeID}
-		header.RetiredAuthorities = s.retiredAuthorities
+		header.RetiredAuthorities = s.retiredCAs
 		if s.timeline.ID != "" {
 			header.Timeline = &s.timeline
 		}
@@ -112,7 +112,7 @@ func (s *Set) Records() iter.Seq[Record] {
 		}
 		_ = yieldTree(s.vips, yield, func(host string, vip intent.VIP) Record { return Record{VIP: &StoredVIP{host, vip}} }) &&
 			yieldTree(s.statuses, yield, func(_ intent.Path, c intent.ClusterStatus) Record { return Record{Status: &c} }) &&
-			yieldTree(s.claims, yield, func(_ intent.Path, c *intent.ClaimStatus) Record { return Record{Claim: c} }) &&
+			yieldTree(s.registrations, yield, func(_ intent.Path, c *intent.RegistrationStatus) Record { return Record{Claim: c} }) &&
 			yieldTree(s.tombstones, yield, func(p intent.Path, at time.Time) Record { return Record{Tombstone: &Tombstone{p, at}} }) &&
 			yieldTree(s.leases, yield, func(_ string, l intent.Lease) Record { return Record{Lease: &l} }) &&
 			yieldTree(s.bySeq, yield, s.receiptRecord) &&
@@ -132,14 +132,14 @@ func yieldTree[K cmp.Ordered, V any](t tree[K, V], yield func(Record) bool, reco
 	return true
 }
 
-func (s *Set) receiptRecord(_, id string) Record {
+func (s *State) receiptRecord(_, id string) Record {
 	r, _ := get(s.byID, id)
 	return Record{Receipt: &r.Receipt}
 }
 
 // Digest returns a SHA-256 hash of all records, in hexadecimal. Members that have applied the same log entries have
 // the same digest. It takes about as long as writing a snapshot.
-func (s *Set) Digest(ctx context.Context) (string, error) {
+func (s *State) Digest(ctx context.Context) (string, error) {
 	hash := sha256.New()
 	encoder := intent.CBOREncoding.NewEncoder(hash)
 	for r := range s.Records() {
@@ -151,7 +151,7 @@ func (s *Set) Digest(ctx context.Context) (string, error) {
 }
 
 // yieldHistory yields the history with its gaps, and reports whether yield wants more.
-func (s *Set) yieldHistory(yield func(Record) bool) bool {
+func (s *State) yieldHistory(yield func(Record) bool) bool {
 	for _, e := range s.oldestFirst() {
 		stored := StoredHistoryEntry{HistoryEntry: *e, Nth: e.Nth, SideEffects: e.sideEffects}
 		if e.Before != nil {
@@ -169,15 +169,15 @@ func (s *Set) yieldHistory(yield func(Record) bool) bool {
 // ForBackup returns s without the data that only writes in progress need.
 //
 //go:noinline
-func (s *Set) ForBackup() *Set {
+func (s *State) ForBackup() *State {
 	next := *s
 	next.chunks, next.recent = nil, recentWrites{sequence: s.recent.sequence, bySequence: newTree[uint64, Keys](treeDegree)}
 	return &next
 }
 
-// FromRecords builds a Set from the records of [Set.Records].
-func FromRecords(records iter.Seq2[Record, error]) (*Set, error) {
-	s := NewSet()
+// FromRecords builds a State from the records of [State.Records].
+func FromRecords(records iter.Seq2[Record, error]) (*State, error) {
+	s := New()
 	headed := false
 	for r, err := range records {
 		if err != nil {
@@ -199,14 +199,14 @@ func FromRecords(records iter.Seq2[Record, error]) (*Set, error) {
 	return s, nil
 }
 
-// add adds one record to a Set that is being built.
-func (s *Set) add(r Record) error {
+// add adds one record to a State that is being built.
+func (s *State) add(r Record) error {
 	switch {
 	case r.Header != nil:
 		s.format, s.history.horizon = r.Header.Format, r.Header.HistoryHorizon
 		s.revision, s.at = r.Header.Revision, r.Header.At
 		s.settings, s.recent.sequence, s.storeID = r.Header.Settings, r.Header.Sequence, r.Header.StoreID
-		s.retiredAuthorities = r.Header.RetiredAuthorities
+		s.retiredCAs = r.Header.RetiredAuthorities
 		if r.Header.Timeline != nil {
 			s.timeline = *r.Header.Timeline
 		}
@@ -222,7 +222,7 @@ func (s *Set) add(r Record) error {
 	case r.Tombstone != nil:
 		open(s.tombstones).Set(r.Tombstone.Cluster, r.Tombstone.RevokedBefore)
 	case r.Claim != nil:
-		open(s.claims).Set(r.Claim.Cluster, r.Claim)
+		open(s.registrations).Set(r.Claim.Cluster, r.Claim)
 	case r.Writes != nil:
 		s.recent.append(r.Writes)
 	case r.Chunk != nil:
@@ -241,7 +241,7 @@ func (s *Set) add(r Record) error {
 	return nil
 }
 
-func (s *Set) load(o *intent.Object) {
+func (s *State) load(o *intent.Object) {
 	if o.Kind() == intent.KindCluster {
 		s.selections = &selections{}
 	}
@@ -275,7 +275,7 @@ func DecodeRecords(block []byte) ([]Record, error) {
 	return records, nil
 }
 
-func (s *Set) loadHistoryEntry(r *StoredHistoryEntry) {
+func (s *State) loadHistoryEntry(r *StoredHistoryEntry) {
 	e := r.HistoryEntry
 	e.Nth, e.sideEffects = r.Nth, r.SideEffects
 	if r.Before != nil {

@@ -10,13 +10,13 @@ import (
 // RevokedBefore returns the time of a cluster's last revocation: certificates that name the cluster and were
 // issued earlier don't count, whichever CA has issued them. It outlasts the cluster's deletion, so that neither
 // a restore nor a new cluster of the same name makes them valid again.
-func (s *Set) RevokedBefore(cluster intent.Path) time.Time {
+func (s *State) RevokedBefore(cluster intent.Path) time.Time {
 	tombstone, _ := s.Tombstone(cluster)
 	return later(s.Agent(cluster).CertificatesValidFrom, tombstone.RevokedBefore)
 }
 
 // NextRevocation returns the CertificatesValidFrom that revokes all certificates which a cluster has got until now.
-func (s *Set) NextRevocation(cluster intent.Path, now time.Time) time.Time {
+func (s *State) NextRevocation(cluster intent.Path, now time.Time) time.Time {
 	// Certificates have no fractions of seconds, and may be from this second.
 	return later(now.Truncate(time.Second), s.AgentCertificatesValidFrom(cluster).Add(time.Second))
 }
@@ -24,20 +24,20 @@ func (s *Set) NextRevocation(cluster intent.Path, now time.Time) time.Time {
 // A Tombstone records that a cluster was deleted. It stays when the name is registered again.
 type Tombstone struct {
 	Cluster       intent.Path `json:"cluster"`
-	RevokedBefore time.Time   `json:"revokedBefore,omitzero"` // see [Set.RevokedBefore]
+	RevokedBefore time.Time   `json:"revokedBefore,omitzero"` // see [State.RevokedBefore]
 }
 
 // Tombstone returns the tombstone of a cluster, and whether there is one.
 //
 //go:noinline
-func (s *Set) Tombstone(cluster intent.Path) (Tombstone, bool) {
+func (s *State) Tombstone(cluster intent.Path) (Tombstone, bool) {
 	track(s.reads, tombstoneSpace, cluster)
 	before, ok := get(s.tombstones, cluster)
 	return Tombstone{cluster, before}, ok
 }
 
 // IsDeletedCluster reports whether a cluster was deleted, and has not been created again.
-func (s *Set) IsDeletedCluster(cluster intent.Path) bool {
+func (s *State) IsDeletedCluster(cluster intent.Path) bool {
 	_, hasTombstone := s.Tombstone(cluster)
 	return hasTombstone && s.Get(cluster) == nil
 }
@@ -50,20 +50,20 @@ func (tx *Txn) PutTombstone(t Tombstone) {
 	tx.outcome.Tombstones = append(tx.outcome.Tombstones, t)
 }
 
-// RetiredAuthorities returns the SHA-256 hashes of the certificates that were removed from the agent authority.
-func (s *Set) RetiredAuthorities() []string {
-	track(s.reads, objectSpace, intent.AgentAuthorityPath)
-	return s.retiredAuthorities
+// RetiredCAs returns the SHA-256 hashes of the certificates that were removed from the agent CA.
+func (s *State) RetiredCAs() []string {
+	track(s.reads, objectSpace, intent.AgentCAPath)
+	return s.retiredCAs
 }
 
-// SetRetiredAuthorities replaces the [Set.RetiredAuthorities].
-func (tx *Txn) SetRetiredAuthorities(hashes []string) {
-	if slices.Equal(hashes, tx.next.retiredAuthorities) {
+// SetRetiredCAs replaces the [State.RetiredCAs].
+func (tx *Txn) SetRetiredCAs(hashes []string) {
+	if slices.Equal(hashes, tx.next.retiredCAs) {
 		return
 	}
 	hashes = append([]string{}, hashes...) // nil would be encoded as no change
-	tx.next.retiredAuthorities, tx.outcome.RetiredAuthorities = hashes, &hashes
-	track(tx.writes, objectSpace, intent.AgentAuthorityPath)
+	tx.next.retiredCAs, tx.outcome.RetiredAuthorities = hashes, &hashes
+	track(tx.writes, objectSpace, intent.AgentCAPath)
 }
 
 func later(a, b time.Time) time.Time {

@@ -8,17 +8,17 @@ import (
 )
 
 // Rollouts returns all rollouts that the store keeps, oldest first.
-func (s *Set) Rollouts() []*intent.Object {
+func (s *State) Rollouts() []*intent.Object {
 	return slices.SortedFunc(s.List(intent.KindRollout, ""), compareRollouts)
 }
 
 // RolloutsInShare returns the rollouts that count against one of the [RolloutShares], oldest first.
-func (s *Set) RolloutsInShare(share intent.Path) []*intent.Object {
+func (s *State) RolloutsInShare(share intent.Path) []*intent.Object {
 	return s.rolloutsBy(ByRolloutShare, string(share))
 }
 
 // rolloutsBy returns the rollouts with an index value, oldest first. Their progress does not become part of the read set.
-func (s *Set) rolloutsBy(index Index, value string) []*intent.Object {
+func (s *State) rolloutsBy(index Index, value string) []*intent.Object {
 	s.reads.add(kindKey(intent.KindRollout))
 	if s.Len(intent.KindRollout) == 0 {
 		return nil
@@ -28,10 +28,10 @@ func (s *Set) rolloutsBy(index Index, value string) []*intent.Object {
 }
 
 // ActiveRollouts returns the rollouts that have not ended, oldest first.
-func (s *Set) ActiveRollouts() []*intent.Object { return s.rolloutsBy(ByActiveRollout, "") }
+func (s *State) ActiveRollouts() []*intent.Object { return s.rolloutsBy(ByActiveRollout, "") }
 
 // RolloutsAt returns the active rollouts that write in the group or the cluster of any of some paths, oldest first.
-func (s *Set) RolloutsAt(paths ...intent.Path) (out []*intent.Object) {
+func (s *State) RolloutsAt(paths ...intent.Path) (out []*intent.Object) {
 	for _, p := range paths {
 		for _, o := range s.rolloutsBy(ByRolloutGroup, string(cmp.Or(p.Group(), p))) {
 			if !slices.Contains(out, o) {

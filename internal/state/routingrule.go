@@ -8,38 +8,38 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// RoutingRules yields the routing rules of an inbound, in path order.
-func (s *Set) RoutingRules(inbound intent.Path) iter.Seq[*intent.Object] {
-	return s.List(intent.KindRoutingRule, inbound+"/routing-rules")
+// RoutingRules yields the routing rules of a service, in path order.
+func (s *State) RoutingRules(service intent.Path) iter.Seq[*intent.Object] {
+	return s.List(intent.KindRoutingRule, service+"/routing-rules")
 }
 
-// MirroredBy yields the routing rules that mirror calls to an inbound, in path
+// MirroredBy yields the routing rules that mirror calls to a service, in path
 // order.
-func (s *Set) MirroredBy(inbound intent.Path) iter.Seq[intent.Path] {
-	return s.Lookup(ByMirror, string(inbound))
+func (s *State) MirroredBy(service intent.Path) iter.Seq[intent.Path] {
+	return s.Lookup(ByMirror, string(service))
 }
 
-// isRouted reports whether the service of an inbound has routing rules.
-func (s *Set) isRouted(in *intent.Object) bool {
+// isRouted reports whether the service of a service intent has routing rules.
+func (s *State) isRouted(in *intent.Object) bool {
 	for range s.RulesOfService(in) {
 		return true
 	}
 	return false
 }
 
-// findCompetingVirtualServices finds the Istio resources that route calls of an inbound in a
+// findCompetingVirtualServices finds the Istio resources that route calls of a service in a
 // namespace where its routing rules do, too. Proxies would follow only the older VirtualService.
 func (f *conflictFinder) findCompetingVirtualServices() {
-	for resource, host := range f.set.VirtualServicesOf(f.own) {
+	for resource, host := range f.state.VirtualServicesOf(f.own) {
 		f.compareRoutes(f.own, resource, host)
 	}
 }
 
 // findCompetingRules is the reverse of findCompetingVirtualServices.
 func (f *conflictFinder) findCompetingRules() {
-	for _, p := range slices.Compact(slices.Sorted(slices.Values(f.set.InboundsRoutedBy(f.own)))) {
-		in := f.set.Get(p)
-		for resource, host := range f.set.VirtualServicesOf(in) {
+	for _, p := range slices.Compact(slices.Sorted(slices.Values(f.state.ServicesRoutedBy(f.own)))) {
+		in := f.state.Get(p)
+		for resource, host := range f.state.VirtualServicesOf(in) {
 			if resource.Path == f.own.Path {
 				f.compareRoutes(in, resource, host)
 			}
@@ -47,13 +47,13 @@ func (f *conflictFinder) findCompetingRules() {
 	}
 }
 
-// compareRoutes compares an inbound with a VirtualService for one of its hosts. Either may be the finder's intent.
+// compareRoutes compares a service with a VirtualService for one of its hosts. Either may be the finder's intent.
 func (f *conflictFinder) compareRoutes(in, resource *intent.Object, host string) {
-	if !f.set.isRouted(in) {
+	if !f.state.isRouted(in) {
 		return
 	}
-	namespaces, clusters := f.set.callers(in)
-	if !namespaces[f.set.ResourceNamespace(resource)] {
+	namespaces, clusters := f.state.callers(in)
+	if !namespaces[f.state.ResourceNamespace(resource)] {
 		return
 	}
 
@@ -61,18 +61,18 @@ func (f *conflictFinder) compareRoutes(in, resource *intent.Object, host string)
 	if resource.Path == f.own.Path {
 		part, other = WholeIntent, in
 	}
-	f.compareOn(clusters, f.set.placedClusters(resource), part, other, func(v *field.Violations, cluster string) {
+	f.compareOn(clusters, f.state.placedClusters(resource), part, other, func(v *field.Violations, cluster string) {
 		v.Add("the VirtualService in %s and routing rules both route calls of %s in the same namespace on cluster %s: remove one of them", resource.Path, host, cluster)
 	})
 }
 
-// callers returns the namespaces and clusters from which the service of an inbound is
+// callers returns the namespaces and clusters from which the service of a service intent is
 // called, its own included.
-func (s *Set) callers(in *intent.Object) (namespaces map[string]bool, clusters []intent.Path) {
+func (s *State) callers(in *intent.Object) (namespaces map[string]bool, clusters []intent.Path) {
 	namespaces = map[string]bool{s.Namespace(in.Path): true}
 	lists := [][]intent.Path{s.ServerClusters(in)}
-	for _, inbound := range s.InboundsOfService(in) {
-		for client := range s.List(intent.KindClient, inbound.Path) {
+	for _, service := range s.IntentsOfService(in) {
+		for client := range s.List(intent.KindClient, service.Path) {
 			for _, ns := range s.ClientNamespaces(client) {
 				namespaces[ns] = true
 			}
@@ -82,10 +82,10 @@ func (s *Set) callers(in *intent.Object) (namespaces map[string]bool, clusters [
 	return namespaces, UniteClusters(lists...)
 }
 
-// RulesOfService yields the routing rules of all inbounds of a service.
-func (s *Set) RulesOfService(inbound *intent.Object) iter.Seq[*intent.Object] {
+// RulesOfService yields the routing rules of all service intents of a service.
+func (s *State) RulesOfService(service *intent.Object) iter.Seq[*intent.Object] {
 	return func(yield func(*intent.Object) bool) {
-		for _, in := range s.InboundsOfService(inbound) {
+		for _, in := range s.IntentsOfService(service) {
 			for rule := range s.RoutingRules(in.Path) {
 				if !yield(rule) {
 					return

@@ -8,7 +8,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// A selection holds the clusters of one choice, and the summaries that callers have made of them.
+// A selection holds the clusters of one selector, and the summaries that callers have made of them.
 type selection struct {
 	members
 	summaries sync.Map // by the key of [SummarizeClusters]
@@ -39,7 +39,7 @@ func (m members) with(cluster intent.Path, record *intent.Object) members {
 	}
 }
 
-// selections is a cache of selections. Sets share it for as long as their clusters are the same, so
+// selections is a cache of selections. States share it for as long as their clusters are the same, so
 // each write to a cluster's record must replace it.
 type selections struct {
 	mu    sync.Mutex
@@ -50,7 +50,7 @@ type selections struct {
 	changed intent.Path
 }
 
-// after returns the cache for a Set in which one cluster has changed.
+// after returns the cache for a State in which one cluster has changed.
 func (c *selections) after(cluster intent.Path) *selections {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -61,26 +61,26 @@ func (c *selections) after(cluster intent.Path) *selections {
 	return next
 }
 
-// maxSelections limits the cache, which would else keep the choices of all replaced groups.
+// maxSelections limits the cache, which would else keep the selectors of all replaced groups.
 const maxSelections = 4096
 
-// A selectionKey identifies a choice. A list of clusters may be long, so its address stands for it.
+// A selectionKey identifies a selector. A list of clusters may be long, so its address stands for it.
 type selectionKey struct {
 	labels string
 	first  *intent.ClusterRef
 	length int
 }
 
-func newSelectionKey(choice intent.ClusterChoice) selectionKey {
-	key := selectionKey{length: len(choice.Clusters)}
+func newSelectionKey(selector intent.ClusterSelector) selectionKey {
+	key := selectionKey{length: len(selector.Clusters)}
 	if key.length > 0 {
-		key.first = &choice.Clusters[0]
+		key.first = &selector.Clusters[0]
 	}
-	if choice.Selector == nil {
+	if selector.Selector == nil {
 		return key
 	}
 	terms := make([]string, 0, 4)
-	for name, value := range choice.Selector.MatchLabels {
+	for name, value := range selector.Selector.MatchLabels {
 		terms = append(terms, name+"\x00"+value)
 	}
 	slices.Sort(terms)
@@ -88,18 +88,18 @@ func newSelectionKey(choice intent.ClusterChoice) selectionKey {
 	return key
 }
 
-// SelectClusters returns the existing clusters that a choice names or selects, except quarantined ones, in path order.
-// All callers get the same slice, so they must not modify it, or the choice. They may append to it.
-func (s *Set) SelectClusters(choice intent.ClusterChoice) []intent.Path {
-	return s.selectionOf(choice).paths
+// SelectClusters returns the existing clusters that a selector names or selects, except quarantined ones, in path order.
+// All callers get the same slice, so they must not modify it, or the selector. They may append to it.
+func (s *State) SelectClusters(selector intent.ClusterSelector) []intent.Path {
+	return s.selectionOf(selector).paths
 }
 
-// SummarizeClusters returns the result of summarize for the clusters of a choice, and remembers it under a
+// SummarizeClusters returns the result of summarize for the clusters of a selector, and remembers it under a
 // key until a cluster changes. The result must depend on the key and the clusters' records alone, and
 // all callers share it. Like the key of a context's value, the key should have a type of its own.
-func SummarizeClusters[T any](s *Set, choice intent.ClusterChoice, key any, summarize func(clusters []*intent.Object) T) T {
-	s.reads.add(kindKey(intent.KindCluster)) // a summary may be of more clusters than the choice has
-	selected := s.selectionOf(choice)
+func SummarizeClusters[T any](s *State, selector intent.ClusterSelector, key any, summarize func(clusters []*intent.Object) T) T {
+	s.reads.add(kindKey(intent.KindCluster)) // a summary may be of more clusters than the selector has
+	selected := s.selectionOf(selector)
 	summary, ok := selected.summaries.Load(key)
 	if !ok {
 		summary, _ = selected.summaries.LoadOrStore(key, summarize(selected.records))
@@ -107,14 +107,14 @@ func SummarizeClusters[T any](s *Set, choice intent.ClusterChoice, key any, summ
 	return summary.(T)
 }
 
-// ClusterRecords is like [Set.SelectClusters], but returns the records.
-func (s *Set) ClusterRecords(choice intent.ClusterChoice) []*intent.Object {
-	return s.selectionOf(choice).records
+// ClusterRecords is like [State.SelectClusters], but returns the records.
+func (s *State) ClusterRecords(selector intent.ClusterSelector) []*intent.Object {
+	return s.selectionOf(selector).records
 }
 
-// RecordsOf returns the result of [Set.Get] for each of some clusters, which are in path order. Callers
-// must not modify the result: for a long selection it is that of [Set.ClusterRecords].
-func (s *Set) RecordsOf(clusters []intent.Path) []*intent.Object {
+// RecordsOf returns the result of [State.Get] for each of some clusters, which are in path order. Callers
+// must not modify the result: for a long selection it is that of [State.ClusterRecords].
+func (s *State) RecordsOf(clusters []intent.Path) []*intent.Object {
 	if records := s.selections.recordsOf(clusters); records != nil {
 		return records
 	}
@@ -135,8 +135,8 @@ func (c *selections) recordsOf(clusters []intent.Path) []*intent.Object {
 	return nil
 }
 
-// findRecords is [Set.RecordsOf] without the cache.
-func (s *Set) findRecords(clusters []intent.Path) []*intent.Object {
+// findRecords is [State.RecordsOf] without the cache.
+func (s *State) findRecords(clusters []intent.Path) []*intent.Object {
 	const stepsPerLookup = 16
 	records := make([]*intent.Object, len(clusters))
 	if len(clusters) < longList || len(clusters)*stepsPerLookup <= s.Len(intent.KindCluster) {
@@ -156,17 +156,17 @@ func (s *Set) findRecords(clusters []intent.Path) []*intent.Object {
 	return records
 }
 
-// Includes is like [intent.ClusterChoice.Includes] for a cluster of the Set. It does not scan a long list.
-func (s *Set) Includes(choice intent.ClusterChoice, cluster *intent.Object) bool {
-	if len(choice.Clusters) < longList {
-		return choice.Includes(cluster)
+// Includes is like [intent.ClusterSelector.Includes] for a cluster of the State. It does not scan a long list.
+func (s *State) Includes(selector intent.ClusterSelector, cluster *intent.Object) bool {
+	if len(selector.Clusters) < longList {
+		return selector.Includes(cluster)
 	}
-	return contains(s.SelectClusters(choice), cluster.Path)
+	return contains(s.SelectClusters(selector), cluster.Path)
 }
 
-func (s *Set) selectionOf(choice intent.ClusterChoice) *selection {
-	key, cache := newSelectionKey(choice), s.selections
-	s.trackSelection(choice)
+func (s *State) selectionOf(selector intent.ClusterSelector) *selection {
+	key, cache := newSelectionKey(selector), s.selections
+	s.trackSelection(selector)
 	cache.mu.Lock()
 	defer cache.mu.Unlock()
 	selected := cache.byKey[key]
@@ -174,7 +174,7 @@ func (s *Set) selectionOf(choice intent.ClusterChoice) *selection {
 		if cache.byKey == nil || len(cache.byKey) >= maxSelections {
 			cache.byKey = map[selectionKey]*selection{}
 		}
-		selected = &selection{members: s.untracked().findMembers(choice, key)}
+		selected = &selection{members: s.untracked().findMembers(selector, key)}
 		cache.byKey[key] = selected
 	}
 	return selected
@@ -183,40 +183,40 @@ func (s *Set) selectionOf(choice intent.ClusterChoice) *selection {
 // longList is the length from which a list of clusters is treated like a label selector.
 const longList = 16
 
-// trackSelection adds the clusters of a choice to the read set. The cache would hide these reads.
-func (s *Set) trackSelection(choice intent.ClusterChoice) {
+// trackSelection adds the clusters of a selector to the read set. The cache would hide these reads.
+func (s *State) trackSelection(selector intent.ClusterSelector) {
 	switch {
 	case s.reads == nil:
-	case len(choice.Clusters) >= longList || choice.SelectsByLabel():
+	case len(selector.Clusters) >= longList || selector.SelectsByLabel():
 		s.reads.add(kindKey(intent.KindCluster))
 	default:
-		for _, ref := range choice.Clusters {
+		for _, ref := range selector.Clusters {
 			track(s.reads, objectSpace, ref.Path())
 		}
 	}
 }
 
-// findMembers returns the members of a choice that is not in the cache. The caller holds its lock.
-func (s *Set) findMembers(choice intent.ClusterChoice, key selectionKey) members {
+// findMembers returns the members of a selector that is not in the cache. The caller holds its lock.
+func (s *State) findMembers(selector intent.ClusterSelector, key selectionKey) members {
 	earlier, ok := s.selections.earlier[key]
 	if !ok {
-		paths := s.findClusters(choice)
+		paths := s.findClusters(selector)
 		return members{paths, s.findRecords(paths)}
 	}
 	record := s.Get(s.selections.changed)
-	if record != nil && !choice.Includes(record) {
+	if record != nil && !selector.Includes(record) {
 		record = nil
 	}
 	return earlier.with(s.selections.changed, record)
 }
 
-// findClusters is [Set.SelectClusters] without the cache.
-func (s *Set) findClusters(choice intent.ClusterChoice) []intent.Path {
-	out := s.clustersByLabel(choice.Selector)
-	if len(choice.Clusters) == 0 {
+// findClusters is [State.SelectClusters] without the cache.
+func (s *State) findClusters(selector intent.ClusterSelector) []intent.Path {
+	out := s.clustersByLabel(selector.Selector)
+	if len(selector.Clusters) == 0 {
 		return slices.Clip(out)
 	}
-	for _, r := range choice.Clusters {
+	for _, r := range selector.Clusters {
 		if r.ClusterLabel != "" {
 			out = append(out, s.LabeledClusters(r.ClusterProvider, r.ClusterLabel)...)
 		} else if p := r.Path(); s.Get(p) != nil && !s.IsQuarantined(p) {

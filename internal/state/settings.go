@@ -7,14 +7,14 @@ import (
 )
 
 // Settings returns the settings that all nodes share.
-func (s *Set) Settings() intent.Settings {
+func (s *State) Settings() intent.Settings {
 	track(s.reads, settingsSpace, "")
 	return s.settings
 }
 
 // Configure returns the outcome that changes the settings, or an [intent.Error]. The suffix of default global names
 // can't change while it is in use, because the index and the addresses contain these names.
-func (s *Set) Configure(settings intent.Settings, at time.Time) (*Outcome, error) {
+func (s *State) Configure(settings intent.Settings, at time.Time) (*Outcome, error) {
 	if err := settings.Validate(); err != nil {
 		return nil, err
 	}
@@ -32,10 +32,10 @@ func (s *Set) Configure(settings intent.Settings, at time.Time) (*Outcome, error
 	return o, nil
 }
 
-// findSuffixUser returns an inbound or a rollout that may contain a default global name, or "".
-func (s *Set) findSuffixUser() intent.Path {
-	for in := range s.List(intent.KindInbound, "") {
-		if in.Spec.(*intent.InboundSpec).GlobalName == "" {
+// findSuffixUser returns a service or a rollout that may contain a default global name, or "".
+func (s *State) findSuffixUser() intent.Path {
+	for in := range s.List(intent.KindService, "") {
+		if in.Spec.(*intent.ServiceSpec).GlobalName == "" {
 			return in.Path
 		}
 	}

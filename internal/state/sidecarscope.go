@@ -27,8 +27,8 @@ func (f *conflictFinder) findCompetingSidecarScopes() {
 	if !isNamespaceSidecar(&f.own.Spec.(*intent.IstioResourceSpec).Resource) {
 		return
 	}
-	namespace := f.set.ResourceNamespace(f.own)
-	for group := range f.set.SidecarScopeGroups(namespace) {
+	namespace := f.state.ResourceNamespace(f.own)
+	for group := range f.state.SidecarScopeGroups(namespace) {
 		f.compare(WholeIntent, group, func(v *field.Violations, cluster string) {
 			v.In("resource").In("spec").Add(
 				"a Sidecar without workloadSelector for namespace %s on cluster %s is made by %s, which asks for sidecarScope: give this one a workloadSelector, or take sidecarScope out there",
@@ -39,7 +39,7 @@ func (f *conflictFinder) findCompetingSidecarScopes() {
 
 // findCompetingSidecars is the reverse of findCompetingSidecarScopes.
 func (f *conflictFinder) findCompetingSidecars() {
-	for other := range f.set.CompetingSidecars(f.own) {
+	for other := range f.state.CompetingSidecars(f.own) {
 		f.compare(SidecarScopePart, other, func(v *field.Violations, cluster string) {
 			if isNamespaceSidecar(&other.Spec.(*intent.IstioResourceSpec).Resource) {
 				v.In("sidecarScope").Add("%s already has a Sidecar for the namespace on cluster %s", other.Path, cluster)
@@ -50,7 +50,7 @@ func (f *conflictFinder) findCompetingSidecars() {
 
 // CompetingSidecars yields the Istio resources that may conflict with the
 // Sidecar of a group.
-func (s *Set) CompetingSidecars(group *intent.Object) iter.Seq[*intent.Object] {
+func (s *State) CompetingSidecars(group *intent.Object) iter.Seq[*intent.Object] {
 	spec := group.Spec.(*intent.GroupSpec)
 	if !spec.SidecarScope {
 		return func(func(*intent.Object) bool) {}

@@ -12,14 +12,14 @@ import (
 )
 
 // Timeline returns the timeline that the store is on. The first one has the id of the store.
-func (s *Set) Timeline() timeline.Timeline {
+func (s *State) Timeline() timeline.Timeline {
 	t := s.timeline
 	t.ID = cmp.Or(t.ID, s.storeID)
 	return t
 }
 
 // Continues reports whether a backup is an earlier state of this store, so that the store knows all of its writes.
-func (s *Set) Continues(backup *Set) bool {
+func (s *State) Continues(backup *State) bool {
 	point := timeline.Point{Timeline: backup.Timeline().ID, Revision: backup.revision}
 	return s.Timeline().Includes(point) && backup.revision <= s.revision
 }
@@ -32,7 +32,7 @@ type Fork struct {
 
 // Fork makes the write start a timeline that continues a backup. It must precede all other calls, because it
 // changes the revision. The caller writes the backup's objects and addresses.
-func (tx *Txn) Fork(backup *Set) {
+func (tx *Txn) Fork(backup *State) {
 	tx.next.revision = max(tx.base.revision, backup.revision) + 1
 	if backup.storeID != tx.base.storeID {
 		tx.next.revision += RevisionGap
@@ -58,7 +58,7 @@ func (tx *Txn) Fork(backup *Set) {
 // applyFork adds the content of a backup that is not an object. The store's own status and receipts take
 // precedence, and the backup's history is used only by a store that had none.
 func (tx *Txn) applyFork(f *Fork) error {
-	backup := NewSet()
+	backup := New()
 	for _, r := range f.Records {
 		if err := backup.add(r); err != nil {
 			return err
@@ -73,9 +73,9 @@ func (tx *Txn) applyFork(f *Fork) error {
 	for cluster, before := range open(backup.tombstones).Scan {
 		tx.PutTombstone(Tombstone{cluster, before})
 	}
-	for cluster, status := range open(backup.claims).Scan {
-		if tx.next.Claim(cluster) == nil {
-			tx.PutClaim(status)
+	for cluster, status := range open(backup.registrations).Scan {
+		if tx.next.Registration(cluster) == nil {
+			tx.PutRegistration(status)
 		}
 	}
 
@@ -99,14 +99,14 @@ func (tx *Txn) applyFork(f *Fork) error {
 }
 
 // Accept returns the operation by which an admin accepts the store's timeline for a cluster.
-func (s *Set) Accept(cluster intent.Path, now time.Time) intent.Op {
+func (s *State) Accept(cluster intent.Path, now time.Time) intent.Op {
 	agent := s.Agent(cluster)
 	agent.Accepted = intent.Acceptance{Timeline: s.Timeline().ID, At: now.UTC()}
 	return s.PutAgent(cluster, agent)
 }
 
 // AcceptedAt returns when an admin accepted the store's timeline for a cluster. It is zero if none has.
-func (s *Set) AcceptedAt(cluster intent.Path) time.Time {
+func (s *State) AcceptedAt(cluster intent.Path) time.Time {
 	if a := s.Agent(cluster).Accepted; a.Timeline == s.Timeline().ID {
 		return a.At
 	}
@@ -137,7 +137,7 @@ const RevisionGap intent.Revision = 1_000_000_000
 // without the majority. Members of the old store may have applied more
 // commands, and clients may have seen the result, so the revision makes a leap
 // and all leases end. The new timeline has the id of the store.
-func (s *Set) WithNewStoreID(id string) *Set {
+func (s *State) WithNewStoreID(id string) *State {
 	tx := begin(s.ForBackup(), s.at)
 	next := tx.next
 	next.storeID, next.revision, next.leases = id, s.revision+RevisionGap, newTree[string, intent.Lease](0)

@@ -10,8 +10,8 @@ import (
 // A tree holds a copy-on-write B-tree, which [open] returns.
 //
 // It hides the type of the B-tree from the compiler. Go compiles all methods of a generic
-// type again in each package that can reach the type, and for the B-trees of a Set
-// that takes four CPU seconds. So btree.Map must not appear in the fields of Set or the
+// type again in each package that can reach the type, and for the B-trees of a State
+// that takes four CPU seconds. So btree.Map must not appear in the fields of State or the
 // signatures of its methods, not even through [Txn], and the methods that call open and are
 // small enough to be inlined are marked go:noinline. An interface would hide the type too,
 // but each iteration through it would allocate.
@@ -24,7 +24,7 @@ func newTree[K cmp.Ordered, V any](degree int) tree[K, V] {
 	return tree[K, V]{btree: btree.NewMap[K, V](degree)}
 }
 
-// open returns the B-tree. Only a Set that is being built from records may write to it. A Txn uses [writable].
+// open returns the B-tree. Only a State that is being built from records may write to it. A Txn uses [writable].
 func open[K cmp.Ordered, V any](t tree[K, V]) *btree.Map[K, V] { return t.btree.(*btree.Map[K, V]) }
 
 // get returns the value of one key.
@@ -37,7 +37,7 @@ func get[K cmp.Ordered, V any](t tree[K, V], key K) (V, bool) { return open(t).G
 const treeDegree = 8
 
 // writable returns a copy of a tree that belongs to the Txn, and makes it the
-// next Set's. Copying also writes a mark to the original, which other Sets may
+// next State's. Copying also writes a mark to the original, which other States may
 // share, so it takes a lock.
 func writable[K cmp.Ordered, V any](tx *Txn, t *tree[K, V]) *btree.Map[K, V] {
 	if !slices.Contains(tx.copied, t.btree) {

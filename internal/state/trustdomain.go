@@ -32,17 +32,17 @@ type CallerDomains struct {
 	Patterns []DomainPattern
 }
 
-// CallerDomains returns the trust domains of [Reach.CallersOf]. With allowsPatterns, patterns replace
+// CallerDomains returns the trust domains of [Visibility.CallersOf]. With allowsPatterns, patterns replace
 // those of a client that is placed by labels: its author has asked for clusters that don't exist yet.
-// All Sets with the same clusters share the work.
-func (r Reach) CallerDomains(client *intent.Object, server intent.Path, allowsPatterns bool) CallerDomains {
+// All States with the same clusters share the work.
+func (r Visibility) CallerDomains(client *intent.Object, server intent.Path, allowsPatterns bool) CallerDomains {
 	shared, hasOwn := r.splitCallers(client, server)
 	if len(shared) == 1 && shared[0] == server {
 		shared, hasOwn = nil, true
 	}
-	domains := r.set.domainsOf(r.set.clientPlacement(client), shared, allowsPatterns)
+	domains := r.state.domainsOf(r.state.clientPlacement(client), shared, allowsPatterns)
 	if retained := r.retainedCallers(client, server); len(retained) > 0 {
-		domains.Listed = distinct(slices.Concat(domains.Listed, r.set.describeDomains(r.set.RecordsOf(retained), false).Listed))
+		domains.Listed = distinct(slices.Concat(domains.Listed, r.state.describeDomains(r.state.RecordsOf(retained), false).Listed))
 	}
 	domains.HasOwn = hasOwn
 	return domains
@@ -54,10 +54,10 @@ type DomainSummary struct {
 	LongestList int
 }
 
-// SummarizeDomains returns the summary of [Reach.CallerDomains] for a client that is placed by labels. It
+// SummarizeDomains returns the summary of [Visibility.CallerDomains] for a client that is placed by labels. It
 // is zero for other clients.
-func (r Reach) SummarizeDomains(client *intent.Object, allowsPatterns bool) DomainSummary {
-	callers := r.set.clientPlacement(client)
+func (r Visibility) SummarizeDomains(client *intent.Object, allowsPatterns bool) DomainSummary {
+	callers := r.state.clientPlacement(client)
 	if !callers.SelectsByLabel() {
 		return DomainSummary{}
 	}
@@ -66,8 +66,8 @@ func (r Reach) SummarizeDomains(client *intent.Object, allowsPatterns bool) Doma
 		servers        selectionKey
 		allowsPatterns bool
 	}
-	return SummarizeClusters(r.set, callers, key{r.scope, newSelectionKey(r.servers), allowsPatterns}, func([]*intent.Object) (out DomainSummary) {
-		servers := r.set.SelectClusters(r.servers)
+	return SummarizeClusters(r.state, callers, key{r.scope, newSelectionKey(r.servers), allowsPatterns}, func([]*intent.Object) (out DomainSummary) {
+		servers := r.state.SelectClusters(r.servers)
 		samples := slices.Clip(servers[:min(1, len(servers))]) // one for each list of callers
 		for _, sameValue := range r.clustersByValue(r.servers) {
 			samples = append(samples, sameValue[0])
@@ -82,8 +82,8 @@ func (r Reach) SummarizeDomains(client *intent.Object, allowsPatterns bool) Doma
 	})
 }
 
-// domainsOf returns the trust domains of a shared list of some of the clusters of a choice.
-func (s *Set) domainsOf(choice intent.ClusterChoice, clusters []intent.Path, allowsPatterns bool) CallerDomains {
+// domainsOf returns the trust domains of a shared list of some of the clusters of a selector.
+func (s *State) domainsOf(selector intent.ClusterSelector, clusters []intent.Path, allowsPatterns bool) CallerDomains {
 	if len(clusters) < minPatternDomains { // Such lists are many, and not worth a place in the cache.
 		return s.describeDomains(s.RecordsOf(clusters), false)
 	}
@@ -92,16 +92,16 @@ func (s *Set) domainsOf(choice intent.ClusterChoice, clusters []intent.Path, all
 		length         int
 		allowsPatterns bool
 	}
-	return SummarizeClusters(s, choice, key{&clusters[0], len(clusters), allowsPatterns}, func(records []*intent.Object) CallerDomains {
+	return SummarizeClusters(s, selector, key{&clusters[0], len(clusters), allowsPatterns}, func(records []*intent.Object) CallerDomains {
 		if len(records) != len(clusters) {
 			records = s.RecordsOf(clusters)
 		}
-		return s.describeDomains(records, allowsPatterns && choice.SelectsByLabel())
+		return s.describeDomains(records, allowsPatterns && selector.SelectsByLabel())
 	})
 }
 
 // describeDomains returns the trust domains of some clusters. A pattern replaces one label, the first.
-func (s *Set) describeDomains(clusters []*intent.Object, allowsPatterns bool) (out CallerDomains) {
+func (s *State) describeDomains(clusters []*intent.Object, allowsPatterns bool) (out CallerDomains) {
 	children := domainsByParent(clusters)
 	admitted := sync.OnceValue(func() map[string]bool {
 		all := make(map[string]bool, len(clusters))
@@ -210,10 +210,10 @@ type registeredDomains struct {
 }
 
 // domainsBySuffix returns the trust domains of all clusters, under each suffix that a pattern may have.
-func (s *Set) domainsBySuffix() map[string]*registeredDomains {
+func (s *State) domainsBySuffix() map[string]*registeredDomains {
 	type key struct{}
-	// No choice has all clusters. The summaries of the empty one are dropped when any cluster changes, too.
-	return SummarizeClusters(s, intent.ClusterChoice{}, key{}, func([]*intent.Object) map[string]*registeredDomains {
+	// No selector has all clusters. The summaries of the empty one are dropped when any cluster changes, too.
+	return SummarizeClusters(s, intent.ClusterSelector{}, key{}, func([]*intent.Object) map[string]*registeredDomains {
 		bySuffix := map[string]*registeredDomains{}
 		all := slices.AppendSeq(make([]*intent.Object, 0, s.Len(intent.KindCluster)), s.List(intent.KindCluster, ""))
 		for parent, domains := range domainsByParent(all) {
@@ -231,13 +231,13 @@ func (s *Set) domainsBySuffix() map[string]*registeredDomains {
 }
 
 // HasTrustDomain reports whether a cluster has a trust domain. It is false for one that no pattern can match.
-func (s *Set) HasTrustDomain(domain string) bool {
+func (s *State) HasTrustDomain(domain string) bool {
 	r := s.domainsBySuffix()[parentSuffix(domain)]
 	return r != nil && slices.Contains(r.ofClusters, domain)
 }
 
-// MayMatchPattern reports whether a [DomainPattern] of the Set may match a trust domain.
-func (s *Set) MayMatchPattern(domain string) bool {
+// MayMatchPattern reports whether a [DomainPattern] of the State may match a trust domain.
+func (s *State) MayMatchPattern(domain string) bool {
 	for suffix := parentSuffix(domain); suffix != ""; suffix = parentSuffix(suffix) {
 		if r := s.domainsBySuffix()[suffix]; r != nil && areEnoughForPattern(r.ofClusters) {
 			return true
@@ -247,7 +247,7 @@ func (s *Set) MayMatchPattern(domain string) bool {
 }
 
 // ClientsPlacedByLabel yields the clients whose apps are placed by labels. Only these may have a [DomainPattern].
-func (s *Set) ClientsPlacedByLabel() iter.Seq[*intent.Object] {
+func (s *State) ClientsPlacedByLabel() iter.Seq[*intent.Object] {
 	return func(yield func(*intent.Object) bool) {
 		for group := range s.Lookup(BySelecting, "") {
 			if group.Kind() != intent.KindGroup {
@@ -263,7 +263,7 @@ func (s *Set) ClientsPlacedByLabel() iter.Seq[*intent.Object] {
 	}
 }
 
-func (s *Set) clientPlacement(client *intent.Object) intent.ClusterChoice {
+func (s *State) clientPlacement(client *intent.Object) intent.ClusterSelector {
 	return s.Placement(intent.ClientGroup(client), client.Spec.(*intent.ClientSpec).App)
 }
 

@@ -53,20 +53,20 @@ func TestCallerDomains(t *testing.T) {
 			if c.isNamed {
 				callers = intent.Placement{App: "client", Clusters: fleettest.ClusterRefs(numbers...)}
 			}
-			in, spec := fleettest.InboundPath(0, 0), fleettest.InboundSpec(0)
+			in, spec := fleettest.ServicePath(0, 0), fleettest.ServiceSpec(0)
 			spec.Scope = c.scope
 			m.MustApply(t, fleettest.GroupOps(t, 0, &intent.GroupSpec{Namespace: "shop", Placements: []intent.Placement{{App: "server", Clusters: fleettest.ClusterRefs(0)}, callers}})...)
 			m.MustApply(t, fleettest.PutOp(t, in, spec), fleettest.PutOp(t, in+"/clients/c", fleettest.ClientSpec()))
 
-			reach, client := m.Set().Reach(m.Set().Get(in)), m.Set().Get(in+"/clients/c")
-			got := reach.CallerDomains(client, server, true)
+			visibility, client := m.State().Visibility(m.State().Get(in)), m.State().Get(in+"/clients/c")
+			got := visibility.CallerDomains(client, server, true)
 			if text := fmt.Sprint(got.Listed, got.Patterns); text != c.want || got.HasOwn {
 				t.Errorf("got %+v, want %s", got, c.want)
 			}
-			if summary := reach.SummarizeDomains(client, true); fmt.Sprint(summary.Patterns) != fmt.Sprint(got.Patterns) {
+			if summary := visibility.SummarizeDomains(client, true); fmt.Sprint(summary.Patterns) != fmt.Sprint(got.Patterns) {
 				t.Errorf("the summary has the patterns %v, want %v", summary.Patterns, got.Patterns)
 			}
-			if exact := reach.CallerDomains(client, server, false); len(exact.Patterns) > 0 || len(exact.Listed) == 0 {
+			if exact := visibility.CallerDomains(client, server, false); len(exact.Patterns) > 0 || len(exact.Listed) == 0 {
 				t.Errorf("without patterns got %+v, want a list", exact)
 			}
 		})

@@ -8,10 +8,10 @@ import (
 	"github.com/meshwright/meshwright/api/intent/waves"
 )
 
-// A Txn collects the changes of one write, and maintains a Set that contains them. It validates nothing, and
-// never modifies the Set on which it began.
+// A Txn collects the changes of one write, and maintains a State that contains them. It validates nothing, and
+// never modifies the State on which it began.
 type Txn struct {
-	base, next *Set
+	base, next *State
 	copied     []any // the trees that belong to next
 
 	changedPaths []intent.Path // in the order of the first write
@@ -19,11 +19,11 @@ type Txn struct {
 	releasedVIPs []StoredVIP
 
 	outcome Outcome // without the objects
-	writes  *keySet // nil unless the Txn is from [Set.Begin]
+	writes  *keySet // nil unless the Txn is from [State.Begin]
 }
 
-// Begin starts a write at the next revision. The time of a Set never goes back, even if at is earlier.
-func (s *Set) Begin(at time.Time) *Txn {
+// Begin starts a write at the next revision. The time of a State never goes back, even if at is earlier.
+func (s *State) Begin(at time.Time) *Txn {
 	tx := begin(s, at)
 	tx.next.revision++
 	tx.writes = newKeySet()
@@ -31,13 +31,13 @@ func (s *Set) Begin(at time.Time) *Txn {
 }
 
 // begin starts a Txn that keeps the revision and produces no outcome.
-func begin(s *Set, at time.Time) *Txn {
+func begin(s *State, at time.Time) *Txn {
 	next := s.withoutCaches()
 	next.at = later(NormalizeTime(at), s.at)
 	return &Txn{base: s, next: next, seen: map[intent.Path]bool{}}
 }
 
-// NormalizeTime returns a time as the Set stores it: in UTC and without a
+// NormalizeTime returns a time as the State stores it: in UTC and without a
 // monotonic clock reading, so that it is the same after a restart. A time that
 // JSON can't represent becomes the zero time.
 func NormalizeTime(at time.Time) time.Time {
@@ -48,12 +48,12 @@ func NormalizeTime(at time.Time) time.Time {
 	return at
 }
 
-// View returns a Set that changes with each write of the Txn. It must not be used for [Set.Conflicts] or
-// [Set.WithRollout], whose results are cached: use [Txn.Snapshot].
-func (tx *Txn) View() *Set { return tx.next }
+// View returns a State that changes with each write of the Txn. It must not be used for [State.Conflicts] or
+// [State.WithRollout], whose results are cached: use [Txn.Snapshot].
+func (tx *Txn) View() *State { return tx.next }
 
-// Snapshot returns an immutable Set with the changes so far. Its history doesn't contain them.
-func (tx *Txn) Snapshot() *Set {
+// Snapshot returns an immutable State with the changes so far. Its history doesn't contain them.
+func (tx *Txn) Snapshot() *State {
 	tx.copied = nil // further writes must copy the trees again
 	return tx.next.withoutCaches()
 }

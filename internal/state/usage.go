@@ -9,7 +9,7 @@ type Usage struct{ Intents, Bytes, Addresses, KeySets int }
 // Usage returns the usage of a project.
 //
 //go:noinline
-func (s *Set) Usage(project intent.Path) Usage {
+func (s *State) Usage(project intent.Path) Usage {
 	track(s.reads, usageSpace, project)
 	u, _ := get(s.usage, project)
 	return u
@@ -30,14 +30,14 @@ func visitUsage(p intent.Path, o *intent.Object, visit func(project intent.Path,
 		for _, op := range spec.Ops {
 			visitUsage(op.Path, op.Object, visit)
 		}
-	case *intent.InboundSpec:
+	case *intent.ServiceSpec:
 		u.Addresses = 1
 		for _, rule := range spec.JWT {
 			if rule.HasKeySet() {
 				u.KeySets++
 			}
 		}
-	case *intent.OutboundSpec:
+	case *intent.ExternalServiceSpec:
 		if spec.NeedsVIP() {
 			u.Addresses = 1
 		}
@@ -49,7 +49,7 @@ func visitUsage(p intent.Path, o *intent.Object, visit func(project intent.Path,
 }
 
 // addUsage adds to the usage of a project. The tree must be writable.
-func (s *Set) addUsage(project intent.Path, more Usage) {
+func (s *State) addUsage(project intent.Path, more Usage) {
 	was, _ := open(s.usage).Get(project)
 	if now := was.plus(more, 1); now == (Usage{}) {
 		open(s.usage).Delete(project)

@@ -10,19 +10,19 @@ import (
 // VIP returns the virtual addresses of a host, or the zero VIP if it has none.
 //
 //go:noinline
-func (s *Set) VIP(host string) intent.VIP {
+func (s *State) VIP(host string) intent.VIP {
 	track(s.reads, addressSpace, host)
 	vip, _ := get(s.vips, host)
 	return vip
 }
 
 // HostWithVIP returns the host for which an object needs virtual addresses, or "". It is the global
-// name of an inbound, or the host of an outbound. No host is both.
-func (s *Set) HostWithVIP(o *intent.Object) string {
+// name of a service, or the host of an external service. No host is both.
+func (s *State) HostWithVIP(o *intent.Object) string {
 	switch spec := o.Spec.(type) {
-	case *intent.InboundSpec:
+	case *intent.ServiceSpec:
 		return s.Host(o)
-	case *intent.OutboundSpec:
+	case *intent.ExternalServiceSpec:
 		if spec.NeedsVIP() {
 			return spec.ExternalServiceName
 		}
@@ -31,14 +31,16 @@ func (s *Set) HostWithVIP(o *intent.Object) string {
 }
 
 // NeedsVIP reports whether any object needs virtual addresses for a host.
-func (s *Set) NeedsVIP(host string) bool { return s.has(ByHost, host) || s.has(ByOutboundVIP, host) }
+func (s *State) NeedsVIP(host string) bool {
+	return s.has(ByHost, host) || s.has(ByExternalServiceVIP, host)
+}
 
 // VIPRangeSize returns the number of addresses in the store's range.
 func VIPRangeSize(settings intent.Settings) uint32 {
 	return 1 << min(settings.VIPv4.Addr().BitLen()-settings.VIPv4.Bits(), 24)
 }
 
-// The ranges of [Set.InstanceVIP]. 240.0.0.0/4 is reserved (RFC 1112), and 100::/64 is for discarding (RFC 6666).
+// The ranges of [State.InstanceVIP]. 240.0.0.0/4 is reserved (RFC 1112), and 100::/64 is for discarding (RFC 6666).
 var instanceRangeV4, instanceRangeV6 = netip.MustParsePrefix("240.0.0.0/8"), netip.MustParsePrefix("100::/64")
 
 // InstanceVIP returns the address that all per-cluster names of a global host resolve to. Sidecars
@@ -47,7 +49,7 @@ var instanceRangeV4, instanceRangeV6 = netip.MustParsePrefix("240.0.0.0/8"), net
 // It differs from the host's own address, so that a request to that address does not go to just one
 // instance. It also differs between hosts: ztunnel routes by address and ignores exportTo, so with a
 // common address it could send one project's request to the service of another.
-func (s *Set) InstanceVIP(host string) intent.VIP {
+func (s *State) InstanceVIP(host string) intent.VIP {
 	own, size := s.VIP(host).V4.As16(), VIPRangeSize(s.settings)
 	offset := binary.BigEndian.Uint32(own[12:]) % size
 	if s.settings.VIPv4.Contains(instanceRangeV4.Addr()) {
@@ -75,7 +77,7 @@ func vipKeys(v intent.VIP, host string) []string {
 
 // TakenVIPs counts the addresses that no new host can get, with the network and the broadcast address.
 // The result is not part of the read set, or all writes of new services would conflict.
-func (s *Set) TakenVIPs() int {
+func (s *State) TakenVIPs() int {
 	n := 2 + open(s.vips).Len()
 	for _, o := range s.ActiveRollouts() {
 		n += len(o.Spec.(*intent.RolloutSpec).ReservedVIPs)
@@ -107,11 +109,11 @@ func (tx *Txn) SetVIP(host string, vip intent.VIP) {
 }
 
 // IsFreeVIP reports whether no host uses either address, and no rollout has reserved them.
-func (s *Set) IsFreeVIP(vip intent.VIP) bool {
+func (s *State) IsFreeVIP(vip intent.VIP) bool {
 	return !s.has(ByVIP, vip.V4.String()) && !s.has(ByVIP, vip.V6.String())
 }
 
 // VIPAt returns the addresses at an offset into the store's ranges.
-func (s *Set) VIPAt(offset uint32) intent.VIP {
+func (s *State) VIPAt(offset uint32) intent.VIP {
 	return intent.VIP{V4: addrAt(s.settings.VIPv4, offset), V6: addrAt(s.settings.VIPv6, offset)}
 }

@@ -13,20 +13,20 @@ import (
 
 // Log is a replicated log of outcomes.
 type Log interface {
-	// Set returns this node's current Set.
-	Set() *Set
+	// State returns this node's current State.
+	State() *State
 
-	// Barrier waits until Set contains everything that was committed before the call.
+	// Barrier waits until State contains everything that was committed before the call.
 	Barrier(context.Context) error
 
 	// Propose commits an outcome, and returns once this node has applied it. The error is that of
-	// [Set.Apply], [intent.ErrUnavailable] or [intent.ErrUnknownOutcome].
+	// [State.Apply], [intent.ErrUnavailable] or [intent.ErrUnknownOutcome].
 	Propose(context.Context, *Outcome) (Result, error)
 }
 
-// A DecideFunc decides a write from a Set. It may be called several times, and must read the state only
+// A DecideFunc decides a write from a State. It may be called several times, and must read the state only
 // through its argument. A nil outcome commits nothing and needs no quorum, which suits a dry run.
-type DecideFunc func(*Set) (*Outcome, error)
+type DecideFunc func(*State) (*Outcome, error)
 
 // Updater is a store that can be written. See [Writer.Update].
 type Updater interface {
@@ -57,7 +57,7 @@ type Writer struct {
 // NewWriter returns a Writer for a log. A node needs exactly one.
 func NewWriter(log Log) *Writer { return &Writer{log: log} }
 
-// Update calls decide with the current Set, and commits the outcome. If another write changes
+// Update calls decide with the current State, and commits the outcome. If another write changes
 // something that decide has read, Update starts again. This also applies to rejected writes.
 // docs/design/write-path.md lists the changes that invalidate no decision.
 //
@@ -68,28 +68,28 @@ func (w *Writer) Update(ctx context.Context, priority Priority, decide DecideFun
 
 	hasCaughtUp := false
 	for range maxAttempts {
-		set := w.log.Set().WithReadSet()
-		outcome, err := decide(set)
-		precondition := Precondition{Sequence: set.recent.sequence, Reads: set.reads.close()}
+		st := w.log.State().WithReadSet()
+		outcome, err := decide(st)
+		precondition := Precondition{Sequence: st.recent.sequence, Reads: st.reads.close()}
 
 		switch {
 		case ctx.Err() != nil: // an interrupted decision may be incomplete
 			return Result{}, errors.Join(intent.ErrUnavailable, ctx.Err())
 		case err == nil && outcome == nil:
-			return Result{Revision: set.revision}, nil
+			return Result{Revision: st.revision}, nil
 		case err == nil && !outcome.isEmpty():
 			outcome.Precondition = precondition
 			if result, err := w.commit(ctx, write, outcome); !errors.Is(err, ErrStale) {
 				return result, err
 			}
 		case hasCaughtUp:
-			return Result{Revision: set.revision}, err
+			return Result{Revision: st.revision}, err
 		default: // there is nothing to commit, but this node may have missed a write
 			if err := w.log.Barrier(ctx); err != nil {
 				return Result{}, errors.Join(intent.ErrUnavailable, err)
 			}
 			hasCaughtUp = true
-			if current := w.log.Set(); current.meets(precondition) {
+			if current := w.log.State(); current.meets(precondition) {
 				return Result{Revision: current.revision}, err
 			}
 		}
@@ -102,7 +102,7 @@ func (w *Writer) commit(ctx context.Context, write *queuedWrite, outcome *Outcom
 	if err := w.awaitTurn(ctx, write, outcome); err != nil {
 		return Result{}, err
 	}
-	if w.log.Set().meets(outcome.Precondition) { // otherwise the log entry would be wasted
+	if w.log.State().meets(outcome.Precondition) { // otherwise the log entry would be wasted
 		switch result, err := w.log.Propose(ctx, outcome); {
 		case errors.Is(err, ErrStale):
 		case err == nil, errors.Is(err, intent.ErrUnavailable), errors.Is(err, intent.ErrUnknownOutcome), errors.As(err, new(*intent.Error)):

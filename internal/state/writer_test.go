@@ -30,7 +30,7 @@ func (w timedWrite) run(ctx context.Context, store state.Updater) string {
 	time.Sleep(w.start * time.Second)
 	ctx, cancel := context.WithTimeout(ctx, cmp.Or(w.timeout, 1000)*time.Second)
 	defer cancel()
-	_, err := store.Update(ctx, w.priority, func(s *state.Set) (*state.Outcome, error) {
+	_, err := store.Update(ctx, w.priority, func(s *state.State) (*state.Outcome, error) {
 		decisions++
 		time.Sleep(w.duration * time.Second)
 		tx := s.Begin(fleettest.Epoch)

@@ -13,16 +13,16 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// WriteBackup writes a Set as a backup, which is encrypted if there is a key. The last 32
+// WriteBackup writes a State as a backup, which is encrypted if there is a key. The last 32
 // bytes of each backup are the SHA-256 of the others, so that a client can verify it without
 // the key. A plain stream ends like that by itself.
-func (k Keyring) WriteBackup(ctx context.Context, w io.Writer, set *state.Set) error {
+func (k Keyring) WriteBackup(ctx context.Context, w io.Writer, st *state.State) error {
 	sum := sha256.New()
 	content, err := k.NewWriter(io.MultiWriter(w, sum))
 	if err != nil {
 		return err
 	}
-	if _, err := WriteSet(ctx, content, set); err != nil {
+	if _, err := WriteState(ctx, content, st); err != nil {
 		return err
 	}
 	if err := content.Close(); err != nil || len(k) == 0 {

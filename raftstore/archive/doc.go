@@ -1,3 +1,3 @@
 // Package archive writes and reads the files that a store keeps beside its log: Raft snapshots and
-// backups, both as one verified stream of a whole Set, encrypted if there is a key.
+// backups, both as one verified stream of a whole State, encrypted if there is a key.
 package archive

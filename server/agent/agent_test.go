@@ -58,7 +58,7 @@ func TestOffline(t *testing.T) {
 	h = f.startHub(h.addr)
 	f.waitInSync(r, h)
 	changed := 0
-	snap := h.snapshots.Build(f.store.Set(), fleettest.ClusterPath(1))
+	snap := h.snapshots.Build(f.store.State(), fleettest.ClusterPath(1))
 	for i := 1; i <= 3; i++ {
 		for _, o := range snap.ObjectsOf(fleettest.IstioResourcePath(0, i)) {
 			changed += o.Size()

@@ -43,7 +43,7 @@ func ownVersion(a *Agent) *version { return a.link.Load().configuration.latest()
 func (f *fleet) waitForBundle(a *Agent, h *hub) []map[string]any {
 	f.t.Helper()
 	query := &bundle.Query{Channel: bundle.WithoutXDS}
-	snap := h.snapshots.Build(f.store.Set(), a.link.Load().configuration.cluster)
+	snap := h.snapshots.Build(f.store.State(), a.link.Load().configuration.cluster)
 	wait.True(f.t, "the agent has the version of the bundle", func() bool {
 		v := ownVersion(a)
 		return v != nil && v.bundleVersion() == query.Version(snap) && v.snap.Summary().XDSHash() == snap.Summary().XDSHash()
@@ -93,7 +93,7 @@ func TestBundle(t *testing.T) {
 	}{
 		{rawObject(t, resource.NetworkPolicy, `{"podSelector":{}}`), "Namespace NetworkPolicy"},
 		{rawObject(t, resource.HTTPRoute, `{"hostnames":["a.example"]}`), "Namespace NetworkPolicy HTTPRoute"},
-		{outboundWithKey(t, "first"), sidecarKinds},
+		{externalServiceWithKey(t, "first"), sidecarKinds},
 		{record(func(s *intent.ClusterSpec) { s.Istio = &intent.IstioInstall{Version: "1.29.6", Revision: "canary"} }), sidecarKinds},
 		{record(func(s *intent.ClusterSpec) { s.DataPlane = intent.Ambient }), "Namespace NetworkPolicy ServiceEntry HTTPRoute"},
 		{record(func(*intent.ClusterSpec) {}), sidecarKinds},
@@ -117,7 +117,7 @@ func TestBundle(t *testing.T) {
 // TestAlteredBundle checks that the checkpoint also vouches for the objects that istiod does not get.
 func TestAlteredBundle(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
-	f.store.MustApply(t, rawObject(t, resource.NetworkPolicy, `{"podSelector":{"matchLabels":{"app":"before"}}}`), outboundWithKey(t, "first"))
+	f.store.MustApply(t, rawObject(t, resource.NetworkPolicy, `{"podSelector":{"matchLabels":{"app":"before"}}}`), externalServiceWithKey(t, "first"))
 	h := f.startHub("")
 	c := withKubernetes(t, f.config(fleettest.ClusterPath(1), h))
 	mustStop(t, f.startInSync(c, h))

@@ -22,7 +22,7 @@ func (f *fleet) backdate(c Config, age time.Duration) {
 		f.t.Fatal(err)
 	}
 	id := file.current.Load()
-	if id.certificate, err = f.authority.IssueEdgeCertificate(id.cluster.ClusterName(), &id.key.PublicKey, time.Now().Add(-age)); err != nil {
+	if id.certificate, err = f.ca.IssueEdgeCertificate(id.cluster.ClusterName(), &id.key.PublicKey, time.Now().Add(-age)); err != nil {
 		f.t.Fatal(err)
 	}
 	if err := file.store(id); err != nil {
@@ -70,19 +70,19 @@ func TestClockSkew(t *testing.T) {
 func TestExpiredCertificate(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	h, cluster := f.startHub(""), fleettest.ClusterPath(1)
-	f.authority = accesstest.NewAgentAuthority(t, time.Now().Add(-200*day))
-	f.store.MustApply(t, putAuthority(t, f.authority))
+	f.ca = accesstest.NewAgentCA(t, time.Now().Add(-200*day))
+	f.store.MustApply(t, putCA(t, f.ca))
 	c := f.config(cluster, h)
 	f.backdate(c, 100*day)
 	r := startAgent(t, c)
 	var key string
 	wait.True(t, "the agent has a join request", func() bool {
-		for o, request := range f.store.Set().JoinRequests(intent.JoinRequestsOf(cluster), time.Now()) {
+		for o, request := range f.store.State().JoinRequests(intent.JoinRequestsOf(cluster), time.Now()) {
 			key = o.Path.Name()
 			return strings.HasPrefix(request.Reason, "the agent's certificate expired at ")
 		}
 		return false
 	})
-	f.store.MustApply(t, f.store.Set().PutAgent(cluster, intent.AgentSpec{JoinTokens: []intent.JoinToken{{UsedBy: key, ExpiresAt: time.Now().Add(time.Hour)}}}))
+	f.store.MustApply(t, f.store.State().PutAgent(cluster, intent.AgentSpec{JoinTokens: []intent.JoinToken{{UsedBy: key, ExpiresAt: time.Now().Add(time.Hour)}}}))
 	f.waitInSync(r, h)
 }

@@ -19,7 +19,7 @@ import (
 )
 
 // Config says how an agent runs. Each field is a flag of `meshwright agent`. Certificates,
-// keys and authorities are PEM files.
+// keys and CAs are PEM files.
 type Config struct {
 	// Hubs has the host:port of each hub: the TLS port for xDS of a server.
 	Hubs []string

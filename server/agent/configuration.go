@@ -57,15 +57,15 @@ var errOutOfStep = errors.New("the agent and its hub are out of step, and the ag
 // again.
 var errNotStored = errors.New("the configuration can't be stored")
 
-// errUnknownAuthority says that the hub signs with a key that the agent does not know. The
-// agent then asks for the current authorities.
-var errUnknownAuthority = errors.New("the agent does not know the authority that has signed the configuration")
+// errUnknownCA says that the hub signs with a key that the agent does not know. The
+// agent then asks for the current CAs.
+var errUnknownCA = errors.New("the agent does not know the authority that has signed the configuration")
 
 // load publishes the last known good configuration. A file that can't be trusted is
 // reported, and not used.
 func (c *configuration) load() {
 	c.position, _ = c.file.readPosition() // read reports the error
-	stored, err := c.file.read(c.identity.current.Load().fileAuthorities(), c.cluster)
+	stored, err := c.file.read(c.identity.current.Load().fileCAs(), c.cluster)
 	if err == nil && stored == nil {
 		return
 	}
@@ -126,9 +126,9 @@ func (c *configuration) check(last *discovery.DeltaDiscoveryResponse, responses 
 	if err := last.Resources[0].Resource.UnmarshalTo(signed); err != nil {
 		return nil, fmt.Errorf("decode the checkpoint: %w", err)
 	}
-	described, err := verify(signed, c.identity.current.Load().authorities)
+	described, err := verify(signed, c.identity.current.Load().cas)
 	if err != nil {
-		return nil, fmt.Errorf("%w: %w", errUnknownAuthority, err)
+		return nil, fmt.Errorf("%w: %w", errUnknownCA, err)
 	}
 	updates := map[resource.TypeID]snapshot.TypeUpdate{}
 	for _, response := range responses {
@@ -223,16 +223,16 @@ func (c *configuration) latest() *version {
 	return c.current
 }
 
-// refusal returns why the last update was held back, or "".
-func (c *configuration) refusal() string {
+// rejection returns why the last update was held back, or "".
+func (c *configuration) rejection() string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.heldBack
 }
 
-// verify returns the content of a checkpoint if one of the authorities has signed it.
-func verify(signed *agentpb.SignedCheckpoint, authorities []*x509.Certificate) (*agentpb.Checkpoint, error) {
-	if err := access.VerifySignature(authorities, access.CheckpointSignature, signed.GetCheckpoint(), signed.GetSignature()); err != nil {
+// verify returns the content of a checkpoint if one of the CAs has signed it.
+func verify(signed *agentpb.SignedCheckpoint, cas []*x509.Certificate) (*agentpb.Checkpoint, error) {
+	if err := access.VerifySignature(cas, access.CheckpointSignature, signed.GetCheckpoint(), signed.GetSignature()); err != nil {
 		return nil, err
 	}
 	described := &agentpb.Checkpoint{}

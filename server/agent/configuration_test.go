@@ -32,7 +32,7 @@ func TestWrongCheckpoint(t *testing.T) {
 	if err := c.apply(f.sign(described), nil); !errors.Is(err, errOutOfStep) {
 		t.Errorf("the agent says %v", err)
 	}
-	if err := c.apply(f.sign(described), nil); err == nil || needsUpdateAgain(err) || c.refusal() == "" {
+	if err := c.apply(f.sign(described), nil); err == nil || needsUpdateAgain(err) || c.rejection() == "" {
 		t.Errorf("the agent then says %v", err)
 	}
 }
@@ -70,7 +70,7 @@ func (f *fleet) sign(described *agentpb.Checkpoint) *discovery.DeltaDiscoveryRes
 	if signed.Checkpoint, err = proto.Marshal(described); err != nil {
 		f.t.Fatal(err)
 	}
-	if signed.Signature, err = f.authority.Sign(access.CheckpointSignature, signed.Checkpoint); err != nil {
+	if signed.Signature, err = f.ca.Sign(access.CheckpointSignature, signed.Checkpoint); err != nil {
 		f.t.Fatal(err)
 	}
 	body, err := anypb.New(signed)

@@ -28,7 +28,7 @@ import (
 )
 
 // clientPath is the only client of a service of fleettest.Fleet, which runs on cluster 0.
-func clientPath(service int) intent.Path { return fleettest.InboundPath(0, service) + "/clients/c" }
+func clientPath(service int) intent.Path { return fleettest.ServicePath(0, service) + "/clients/c" }
 
 // ownConfiguration returns the configuration of an agent's own cluster.
 func ownConfiguration(r *Agent) *configuration { return r.link.Load().configuration }
@@ -41,9 +41,9 @@ func servedVersions(r *Agent) string { return versions(r.mirror.Snapshot(ownConf
 func (f *fleet) waitHeld(r *Agent, reason timeline.HoldError, kept string) {
 	f.t.Helper()
 	c := ownConfiguration(r)
-	wait.True(f.t, "the agent holds the update back", func() bool { return c.hold().GetTimeline() == f.store.Set().Timeline().ID })
-	if !strings.Contains(c.refusal(), string(reason)) || servedVersions(r) != kept {
-		f.t.Fatalf("the agent says %q, and serves\n%swant\n%s", c.refusal(), servedVersions(r), kept)
+	wait.True(f.t, "the agent holds the update back", func() bool { return c.hold().GetTimeline() == f.store.State().Timeline().ID })
+	if !strings.Contains(c.rejection(), string(reason)) || servedVersions(r) != kept {
+		f.t.Fatalf("the agent says %q, and serves\n%swant\n%s", c.rejection(), servedVersions(r), kept)
 	}
 }
 
@@ -53,22 +53,22 @@ func (f *fleet) waitOnTimeline(r *Agent, h *hub) {
 	f.waitInSync(r, h)
 	c := ownConfiguration(r)
 	wait.True(f.t, "the agent is on the store's timeline, and holds nothing back", func() bool {
-		return c.latest().position.Timeline.ID == f.store.Set().Timeline().ID && c.refusal() == ""
+		return c.latest().position.Timeline.ID == f.store.State().Timeline().ID && c.rejection() == ""
 	})
 }
 
 // accept accepts the store's timeline for a cluster.
 func (f *fleet) accept(cluster intent.Path) {
-	f.store.MustApply(f.t, f.store.Set().Accept(cluster, time.Now()))
+	f.store.MustApply(f.t, f.store.State().Accept(cluster, time.Now()))
 }
 
 // withStore returns a fleet with another store and the same credentials.
 func (f *fleet) withStore(store *fleettest.MemoryStore) *fleet {
-	return &fleet{t: f.t, store: testStore{store}, authority: f.authority, servers: f.servers}
+	return &fleet{t: f.t, store: testStore{store}, ca: f.ca, servers: f.servers}
 }
 
 // restoreToNewStore returns a fleet whose new store has restored a backup.
-func (f *fleet) restoreToNewStore(backup *state.Set) *fleet {
+func (f *fleet) restoreToNewStore(backup *state.State) *fleet {
 	next := f.withStore(fleettest.NewMemoryStore())
 	next.store.Restore(f.t, backup)
 	return next
@@ -83,8 +83,8 @@ func (f *fleet) replaceHub(h *hub) *hub {
 // newToken stores a join token for a cluster.
 func (f *fleet) newToken(cluster intent.Path) string {
 	token, hash := access.NewJoinToken(cluster)
-	f.store.MustApply(f.t, f.store.Set().PutAgent(cluster, intent.AgentSpec{JoinTokens: []intent.JoinToken{{Hash: hash, ExpiresAt: time.Now().Add(time.Hour)}}}))
-	return f.authority.Pin(token)
+	f.store.MustApply(f.t, f.store.State().PutAgent(cluster, intent.AgentSpec{JoinTokens: []intent.JoinToken{{Hash: hash, ExpiresAt: time.Now().Add(time.Hour)}}}))
+	return f.ca.Pin(token)
 }
 
 // TestWritesAreNeverHeld revokes the only client of 12 services, and then deletes everything while
@@ -195,7 +195,7 @@ func TestRestoreAfterJoin(t *testing.T) {
 	c.Token = next.newToken(fleettest.ClusterPath(0))
 	rejoined = startAgent(t, c)
 	next.waitHeld(rejoined, timeline.ErrUnrelated, before)
-	next.store.Restore(t, f.store.Set())
+	next.store.Restore(t, f.store.State())
 	next.store.MustApply(t, fleettest.RemoveOp(clientPath(0)))
 	next.waitOnTimeline(rejoined, h)
 	next.waitOnTimeline(untouched, h)
@@ -207,7 +207,7 @@ func TestLostWritesAppliedAgain(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	h := f.startHub("")
 	r := f.startInSync(f.config(fleettest.ClusterPath(0), h), h)
-	backup := f.store.Set()
+	backup := f.store.State()
 	f.store.MustApply(t, fleettest.ServiceOps(t, 0, 1)...)
 	f.waitInSync(r, h)
 	before := servedVersions(r)
@@ -228,7 +228,7 @@ func TestLostWritesAppliedAgain(t *testing.T) {
 	if err := json.Unmarshal([]byte(statusOf(t, r)), &got); err != nil {
 		t.Fatal(err)
 	}
-	want := &intent.Hold{Timeline: next.store.Set().Timeline().ID, Replaced: 1, Objects: []intent.HeldObject{
+	want := &intent.Hold{Timeline: next.store.State().Timeline().ID, Replaced: 1, Objects: []intent.HeldObject{
 		{Effect: intent.Replaced, Kind: "AuthorizationPolicy", Namespace: "shop", Name: "mw-p-g0-in1-c-allow-o5kqxcp6iridw4uq"},
 	}}
 	if diff := cmp.Diff(want, got.Hold); diff != "" {
@@ -248,10 +248,10 @@ func TestRestoreInPlace(t *testing.T) {
 	stolen.TrustDomain, group.Placements[1].Clusters = "stolen.example", fleettest.ClusterRefs(1, 2)
 	guest := fleettest.ClientSpec()
 	guest.AppLabel, guest.ServiceAccount = "app=guest", "guest"
-	putGuest := fleettest.PutOp(t, fleettest.InboundPath(0, 0)+"/clients/guest", guest)
+	putGuest := fleettest.PutOp(t, fleettest.ServicePath(0, 0)+"/clients/guest", guest)
 	f.store.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(2), stolen), fleettest.PutOp(t, fleettest.GroupPath(0), group), putGuest,
 		fleettest.PutOp(t, admin, &intent.RoleBindingSpec{Role: intent.Admin, Subjects: []intent.Subject{{User: "eve"}}}))
-	backup, h := f.store.Set(), f.startHub("")
+	backup, h := f.store.State(), f.startHub("")
 	f.store.MustApply(t, fleettest.RemoveOp(admin), fleettest.RemoveOp(putGuest.Path))
 	r := f.startInSync(f.config(fleettest.ClusterPath(0), h), h)
 
@@ -269,7 +269,7 @@ func TestRestoreInPlace(t *testing.T) {
 	}
 	f.store.Restore(t, backup)
 	checkAdmitted("restore", "stolen.example", "sa/guest")
-	if f.store.Set().Get(admin) != nil {
+	if f.store.State().Get(admin) != nil {
 		t.Error("the restore has brought back the removed admin")
 	}
 
@@ -284,7 +284,7 @@ func TestRestoreInPlace(t *testing.T) {
 // TestOlderBackup restores a backup from before a revocation into a new store, three times.
 func TestOlderBackup(t *testing.T) {
 	f, cluster := newFleet(t, fleettest.Fleet(t, 2)), fleettest.ClusterPath(0)
-	backup, h := f.store.Set(), f.startHub("")
+	backup, h := f.store.State(), f.startHub("")
 	r := f.startInSync(f.config(cluster, h), h)
 	revokeAndRestore := func() {
 		t.Helper()
@@ -312,7 +312,7 @@ func TestOlderBackup(t *testing.T) {
 		}
 		return got != nil
 	})
-	want := &intent.Hold{Timeline: f.store.Set().Timeline().ID, Created: 4, Deleted: 1, Objects: []intent.HeldObject{
+	want := &intent.Hold{Timeline: f.store.State().Timeline().ID, Created: 4, Deleted: 1, Objects: []intent.HeldObject{
 		{Effect: intent.Created, Kind: "AuthorizationPolicy", Namespace: "shop", Name: "mw-p-g0-in0-c-allow-c7zuom2ajkmbyyg4"},
 		{Effect: intent.Deleted, Kind: "AuthorizationPolicy", Namespace: "shop", Name: "mw-p-g0-in0-allow-mxd43m36ri7oc7wr"},
 		{Effect: intent.Created, Kind: "ServiceEntry", Namespace: "istio-system", Name: "mw-p-g0-in0-gateway-tudepvibybrs2yqq"},
@@ -335,7 +335,7 @@ func TestOlderBackup(t *testing.T) {
 	f.waitHeld(r, timeline.ErrLostWrites, revoked)
 	f.accept(cluster)
 	f.waitOnTimeline(r, h)
-	backup = f.store.Set()
+	backup = f.store.State()
 	revokeAndRestore()
 }
 
@@ -343,7 +343,7 @@ func TestOlderBackup(t *testing.T) {
 // The agent follows a store that was recovered from before the restore, and then the lost hub returns.
 func TestOutdatedAcceptance(t *testing.T) {
 	lost, cluster := newFleet(t, fleettest.Fleet(t, 2)), fleettest.ClusterPath(0)
-	backup := lost.store.Set()
+	backup := lost.store.State()
 	lost.store.MustApply(t, fleettest.RemoveOp(clientPath(0)))
 	h := lost.startHub("")
 	r := lost.startInSync(lost.config(cluster, h), h)
@@ -365,9 +365,9 @@ func TestOutdatedAcceptance(t *testing.T) {
 // acceptance from a clock that was a year ahead.
 func TestAcceptanceAfterWrongClock(t *testing.T) {
 	f, cluster := newFleet(t, fleettest.Fleet(t, 2)), fleettest.ClusterPath(0)
-	backup, h := f.store.Set(), f.startHub("")
+	backup, h := f.store.State(), f.startHub("")
 	f.store.MustApply(t, fleettest.RemoveOp(clientPath(0)))
-	f.store.MustApply(t, f.store.Set().Accept(cluster, time.Now().AddDate(1, 0, 0)))
+	f.store.MustApply(t, f.store.State().Accept(cluster, time.Now().AddDate(1, 0, 0)))
 	r := f.startInSync(f.config(cluster, h), h)
 	revoked := servedVersions(r)
 	f = f.restoreToNewStore(backup)
@@ -381,12 +381,12 @@ func TestAcceptanceAfterWrongClock(t *testing.T) {
 // agent has seen their revisions and misses the restore.
 func TestBackupWithLastChange(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
-	backup, h := f.store.Set(), f.startHub("")
+	backup, h := f.store.State(), f.startHub("")
 	c := f.config(fleettest.ClusterPath(0), h)
 	mustStop(t, f.startInSync(c, h))
 	putRoutes(t, f, "lost", 1, 1)
 	r := startAgent(t, c)
-	wait.True(t, "the agent has the revision of the lost write", func() bool { return ownConfiguration(r).latest().position.Revision == f.store.Set().Revision() })
+	wait.True(t, "the agent has the revision of the lost write", func() bool { return ownConfiguration(r).latest().position.Revision == f.store.State().Revision() })
 	mustStop(t, r)
 	f = f.restoreToNewStore(backup)
 	h = f.replaceHub(h)

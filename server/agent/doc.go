@@ -10,7 +10,7 @@
 //	config.go          its settings
 //	join.go            how the agent joins: it exchanges a token for a certificate
 //	renewal.go         how it renews the certificate
-//	identity.go        the file with the certificate, its key, and the hub's authorities
+//	identity.go        the file with the certificate, its key, and the hub's CAs
 //	upstream.go        the connection to one of several hubs
 //	link.go            the stream with the configuration of one cluster
 //	configuration.go   the desired state of a cluster: checked, stored, published

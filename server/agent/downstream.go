@@ -39,16 +39,16 @@ func (a *Agent) listenDownstream(own *configuration) (*downstream, error) {
 }
 
 // clusterStore is a [server.Store] that contains only the agent's cluster, and never changes.
-type clusterStore struct{ set *state.Set }
+type clusterStore struct{ state *state.State }
 
 func newClusterStore(cluster intent.Path) (clusterStore, error) {
 	record := &intent.Object{Path: cluster, Metadata: intent.Metadata{Name: cluster.Name()}, Spec: &intent.ClusterSpec{}}
 	record.Normalize()
-	set, _, err := rules.Apply(state.NewSet(), rules.Command{Kind: rules.Transact, Ops: []intent.Op{{Method: intent.Put, Path: cluster, Object: record}}})
-	return clusterStore{set}, err
+	st, _, err := rules.Apply(state.New(), rules.Command{Kind: rules.Transact, Ops: []intent.Op{{Method: intent.Put, Path: cluster, Object: record}}})
+	return clusterStore{st}, err
 }
 
-func (s clusterStore) Set() *state.Set { return s.set }
+func (s clusterStore) State() *state.State { return s.state }
 
 func (clusterStore) Changed() <-chan struct{} { return nil }
 

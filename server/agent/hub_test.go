@@ -49,10 +49,10 @@ func (s testStore) Propose(ctx context.Context, o *state.Outcome) (state.Result,
 
 // fleet is a store with hubs that serve it, and the credentials for agents to join them.
 type fleet struct {
-	t         testing.TB
-	store     testStore
-	authority *access.Authority
-	servers   *accesstest.Authority
+	t       testing.TB
+	store   testStore
+	ca      *access.CA
+	servers *accesstest.CA
 
 	maxRequestBytes int          // of the hubs; 0: as usual
 	hubLogger       *slog.Logger // nil: they log nothing
@@ -62,15 +62,15 @@ var errCutOff = errors.New("the hub is cut off from the others")
 
 func newFleet(t testing.TB, store *fleettest.MemoryStore) *fleet {
 	t.Helper()
-	authority := accesstest.NewAgentAuthority(t, time.Now())
-	store.MustApply(t, putAuthority(t, authority))
-	return &fleet{t: t, store: testStore{store}, authority: authority, servers: accesstest.NewAuthority(t)}
+	ca := accesstest.NewAgentCA(t, time.Now())
+	store.MustApply(t, putCA(t, ca))
+	return &fleet{t: t, store: testStore{store}, ca: ca, servers: accesstest.NewCA(t)}
 }
 
-// putAuthority returns the operation that stores an agent authority.
-func putAuthority(t testing.TB, authority *access.Authority) intent.Op {
+// putCA returns the operation that stores an agent CA.
+func putCA(t testing.TB, ca *access.CA) intent.Op {
 	t.Helper()
-	return fleettest.PutOp(t, intent.AgentAuthorityPath, accesstest.SpecOf(t, authority))
+	return fleettest.PutOp(t, intent.AgentCAPath, accesstest.SpecOf(t, ca))
 }
 
 // hub is a running xDS server.
@@ -95,14 +95,14 @@ func (f *fleet) startHub(addr string) *hub {
 	h := &hub{snapshots: snapshot.New(cache), tracker: clusters.NewTracker(clusters.TrackerConfig{Store: f.store})}
 	c := server.DefaultConfig()
 	c.Snapshots, c.Store, c.Tracker, c.Logger = h.snapshots, f.store, h.tracker, log
-	c.Checkpoints = &checkpoint.Issuer{Store: f.store, Authorities: &access.AuthorityCache{}, Now: time.Now}
+	c.Checkpoints = &checkpoint.Issuer{Store: f.store, Authorities: &access.CACache{}, Now: time.Now}
 	c.TLSAddr, c.ShutdownTimeout = addr, 0
-	authorities := &access.AuthorityCache{}
-	c.AgentAuthority = func() *access.Authority {
-		if current, err := authorities.Authority(f.store.Set()); err == nil && current != nil {
+	cas := &access.CACache{}
+	c.AgentCA = func() *access.CA {
+		if current, err := cas.CA(f.store.State()); err == nil && current != nil {
 			return current
 		}
-		return f.authority
+		return f.ca
 	}
 	if _, isTest := f.t.(*testing.T); isTest {
 		c.RecheckInterval, c.AdmissionTimeout, c.CatchUpTimeout = 50*time.Millisecond, 500*time.Millisecond, 500*time.Millisecond
@@ -127,7 +127,7 @@ func (f *fleet) startHub(addr string) *hub {
 	c.RegisterServices = func(services grpc.ServiceRegistrar) {
 		agentpb.RegisterReportsServer(services, xds)
 		agentpb.RegisterEnrollmentServer(services, enrollment.New(enrollment.Config{
-			Store: f.store, Authorities: authorities, Logger: log, Registerer: prometheus.NewRegistry(), Now: time.Now,
+			Store: f.store, Authorities: cas, Logger: log, Registerer: prometheus.NewRegistry(), Now: time.Now,
 		}))
 	}
 	if xds, err = server.New(c); err != nil {
@@ -157,12 +157,12 @@ func (f *fleet) config(cluster intent.Path, hubs ...*hub) Config {
 func (f *fleet) writeIdentity(dir string, cluster intent.Path) {
 	f.t.Helper()
 	key := accesstest.NewKey(f.t)
-	certificate, err := f.authority.IssueEdgeCertificate(cluster.ClusterName(), &key.PublicKey, time.Now())
+	certificate, err := f.ca.IssueEdgeCertificate(cluster.ClusterName(), &key.PublicKey, time.Now())
 	if err != nil {
 		f.t.Fatal(err)
 	}
 	file := &identityFile{path: filepath.Join(dir, "identity.pem")}
-	if err := file.store(&identity{cluster: cluster, certificate: certificate, key: key, authorities: f.authority.Certificates}); err != nil {
+	if err := file.store(&identity{cluster: cluster, certificate: certificate, key: key, cas: f.ca.Certificates}); err != nil {
 		f.t.Fatal(err)
 	}
 }
@@ -205,7 +205,7 @@ func (f *fleet) waitInSync(r *Agent, h *hub) {
 	f.t.Helper()
 	own := r.link.Load().configuration.cluster
 	wait.True(f.t, "the agent is in sync", func() bool {
-		want, got := h.snapshots.Build(f.store.Set(), own), r.mirror.Snapshot(own)
+		want, got := h.snapshots.Build(f.store.State(), own), r.mirror.Snapshot(own)
 		return got != nil && versions(want) == versions(got)
 	})
 }

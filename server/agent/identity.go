@@ -18,29 +18,29 @@ import (
 	"github.com/meshwright/meshwright/internal/atomicfile"
 )
 
-// identity is the certificate of an agent with its key, and the authorities of its hub.
+// identity is the certificate of an agent with its key, and the CAs of its hub.
 type identity struct {
 	cluster     intent.Path
 	certificate *x509.Certificate
 	key         *ecdsa.PrivateKey
-	authorities []*x509.Certificate // issue the agents' certificates, and sign checkpoints
+	cas         []*x509.Certificate // issue the agents' certificates, and sign checkpoints
 	tokenHash   string              // of the join token that the agent has used
 
-	// formerAuthorities count only for the stored configuration. An agent that has joined another store
+	// formerCAs count only for the stored configuration. An agent that has joined another store
 	// keeps the configuration of the last one until an admin accepts, also over a restart.
-	formerAuthorities []*x509.Certificate
+	formerCAs []*x509.Certificate
 }
 
-// maxFormerAuthorities bounds identity.formerAuthorities.
-const maxFormerAuthorities = 16
+// maxFormerCAs bounds identity.formerCAs.
+const maxFormerCAs = 16
 
-// fileAuthorities returns the authorities that may have signed the stored configuration, the newest first.
-func (id *identity) fileAuthorities() []*x509.Certificate {
-	return slices.Concat(id.authorities, id.formerAuthorities)
+// fileCAs returns the CAs that may have signed the stored configuration, the newest first.
+func (id *identity) fileCAs() []*x509.Certificate {
+	return slices.Concat(id.cas, id.formerCAs)
 }
 
 // identityFile keeps the identity in one PEM file: the certificate, its key, and the
-// authorities. The cluster and the hash of the token are headers of the certificate.
+// CAs. The cluster and the hash of the token are headers of the certificate.
 type identityFile struct {
 	path    string
 	current atomic.Pointer[identity] // nil before the agent has joined
@@ -54,7 +54,7 @@ const (
 	clusterHeader = "Cluster"
 	tokenHeader   = "Join-Token-SHA256"
 
-	formerAuthorityBlock = "FORMER AUTHORITY"
+	formerCABlock = "FORMER AUTHORITY"
 )
 
 // load reads the file. It returns no error if there is none yet.
@@ -92,26 +92,26 @@ func parseIdentity(text []byte) (*identity, error) {
 				return nil, errors.New("it has no valid key") // the error may quote the key
 			}
 			id.key, _ = key.(*ecdsa.PrivateKey)
-		case formerAuthorityBlock:
+		case formerCABlock:
 			certificate, err := x509.ParseCertificate(block.Bytes)
 			if err != nil {
 				return nil, err
 			}
-			id.formerAuthorities = append(id.formerAuthorities, certificate)
+			id.formerCAs = append(id.formerCAs, certificate)
 		case "CERTIFICATE":
 			certificate, err := x509.ParseCertificate(block.Bytes)
 			if err != nil {
 				return nil, err
 			}
 			if id.certificate != nil {
-				id.authorities = append(id.authorities, certificate)
+				id.cas = append(id.cas, certificate)
 				continue
 			}
 			id.certificate, id.tokenHash = certificate, block.Headers[tokenHeader]
 			id.cluster = intent.ParseClusterName(block.Headers[clusterHeader])
 		}
 	}
-	if id.certificate == nil || id.key == nil || len(id.authorities) == 0 || id.cluster == "" {
+	if id.certificate == nil || id.key == nil || len(id.cas) == 0 || id.cluster == "" {
 		return nil, errors.New("it is not complete")
 	}
 	if !id.key.PublicKey.Equal(id.certificate.PublicKey) {
@@ -131,15 +131,15 @@ func (f *identityFile) store(id *identity) error {
 		Headers: map[string]string{clusterHeader: id.cluster.ClusterName(), tokenHeader: id.tokenHash},
 	})
 	text = append(text, pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key})...)
-	for _, authority := range id.authorities {
-		text = append(text, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: authority.Raw})...)
+	for _, ca := range id.cas {
+		text = append(text, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: ca.Raw})...)
 	}
 	if old := f.current.Load(); old != nil {
-		former := slices.DeleteFunc(old.fileAuthorities(), func(c *x509.Certificate) bool { return slices.ContainsFunc(id.authorities, c.Equal) })
-		id.formerAuthorities = former[:min(len(former), maxFormerAuthorities)]
+		former := slices.DeleteFunc(old.fileCAs(), func(c *x509.Certificate) bool { return slices.ContainsFunc(id.cas, c.Equal) })
+		id.formerCAs = former[:min(len(former), maxFormerCAs)]
 	}
-	for _, authority := range id.formerAuthorities {
-		text = append(text, pem.EncodeToMemory(&pem.Block{Type: formerAuthorityBlock, Bytes: authority.Raw})...)
+	for _, ca := range id.formerCAs {
+		text = append(text, pem.EncodeToMemory(&pem.Block{Type: formerCABlock, Bytes: ca.Raw})...)
 	}
 	if err := atomicfile.Write(f.path, text); err != nil {
 		return fmt.Errorf("store the agent's certificate: %w", err)
@@ -156,10 +156,10 @@ func newIdentity(c *agentpb.Credentials, cluster intent.Path, key *ecdsa.Private
 	if id.certificate, err = x509.ParseCertificate(c.Certificate); err != nil {
 		return nil, fmt.Errorf("the hub sent an invalid certificate: %w", err)
 	}
-	if id.authorities, err = x509.ParseCertificates(slices.Concat(c.Authorities...)); err != nil {
+	if id.cas, err = x509.ParseCertificates(slices.Concat(c.Authorities...)); err != nil {
 		return nil, fmt.Errorf("the hub sent an invalid authority: %w", err)
 	}
-	if len(id.authorities) == 0 || !key.PublicKey.Equal(id.certificate.PublicKey) {
+	if len(id.cas) == 0 || !key.PublicKey.Equal(id.certificate.PublicKey) {
 		return nil, errors.New("the hub sent no authority, or a certificate for another key")
 	}
 	return id, nil

@@ -21,7 +21,7 @@ func TestOrderOfChannels(t *testing.T) {
 	a := startAgent(t, withKubernetes(t, f.config(fleettest.ClusterPath(1), h)))
 	f.waitForBundle(a, h)
 	plain := ownVersion(a)
-	f.store.MustApply(t, outboundWithKey(t, "first"))
+	f.store.MustApply(t, externalServiceWithKey(t, "first"))
 	f.waitForBundle(a, h)
 	withSecret := ownVersion(a)
 

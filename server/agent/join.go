@@ -119,7 +119,7 @@ func (j *joiner) tryToken(ctx context.Context, token string) (isDecided bool) {
 	switch {
 	case err == nil:
 		isDecided, j.failures = true, 0
-	case isFinalRefusal(err):
+	case isFinalRejection(err):
 		isDecided, j.unusableToken = true, token
 		failure = fmt.Errorf("the hub refuses the join token: %s", reasonOf(err))
 		if j.identity.current.Load() != nil { // the old one may still be good

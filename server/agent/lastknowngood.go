@@ -62,7 +62,7 @@ type storedConfiguration struct {
 // read returns the content of the file, or nil if there is none. It checks the signature,
 // the cluster and the revision. The caller has to check that the resources are those of the
 // checkpoint.
-func (f *lastKnownGood) read(authorities []*x509.Certificate, cluster intent.Path) (*storedConfiguration, error) {
+func (f *lastKnownGood) read(cas []*x509.Certificate, cluster intent.Path) (*storedConfiguration, error) {
 	data, err := os.ReadFile(f.path)
 	if errors.Is(err, os.ErrNotExist) {
 		return nil, nil
@@ -75,7 +75,7 @@ func (f *lastKnownGood) read(authorities []*x509.Certificate, cluster intent.Pat
 		return nil, err
 	}
 	out := &storedConfiguration{signed: file.Checkpoint, updates: map[resource.TypeID]snapshot.TypeUpdate{}}
-	if out.checkpoint, err = verify(file.Checkpoint, authorities); err != nil {
+	if out.checkpoint, err = verify(file.Checkpoint, cas); err != nil {
 		return nil, err
 	}
 	if out.checkpoint.Cluster != cluster.ClusterName() {

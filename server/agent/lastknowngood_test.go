@@ -197,13 +197,13 @@ func TestKill(t *testing.T) {
 		agent.Exec(t, cmd)
 		// The kill comes at any moment after the first new configuration is stored.
 		wait.True(t, "the agent has stored a newer configuration", func() bool {
-			stored, err := file.read(identity.current.Load().authorities, cluster)
+			stored, err := file.read(identity.current.Load().cas, cluster)
 			return err == nil && stored != nil && stored.checkpoint.Revision > last
 		})
 		time.Sleep(time.Duration(rand.IntN(20_000)) * time.Microsecond)
 		agent.Kill()
 
-		stored, err := file.read(identity.current.Load().authorities, cluster)
+		stored, err := file.read(identity.current.Load().cas, cluster)
 		if err != nil {
 			t.Fatalf("after kill %d: %v", i, err)
 		}

@@ -65,7 +65,7 @@ func (l *link) run(ctx context.Context) error {
 // needsUpdateAgain reports whether the agent has to connect again after it has refused an
 // update: a hub does not repeat an update on the same stream.
 func needsUpdateAgain(err error) bool {
-	return errors.Is(err, errOutOfStep) || errors.Is(err, errNotStored) || errors.Is(err, errUnknownAuthority) || isOutdated(err)
+	return errors.Is(err, errOutOfStep) || errors.Is(err, errNotStored) || errors.Is(err, errUnknownCA) || isOutdated(err)
 }
 
 // follow opens a stream, and applies its updates until it ends. wasServed says that the
@@ -100,22 +100,22 @@ func (l *link) follow(ctx context.Context, conn *grpc.ClientConn) (wasServed boo
 			continue
 		}
 		answer := &discovery.DeltaDiscoveryRequest{TypeUrl: response.TypeUrl, ResponseNonce: response.Nonce}
-		refusal := l.configuration.apply(response, updates)
-		if errors.Is(refusal, timeline.ErrReplaced) {
-			answer.ErrorDetail = &rpcstatus.Status{Code: int32(codes.Aborted), Message: refusal.Error()}
+		rejection := l.configuration.apply(response, updates)
+		if errors.Is(rejection, timeline.ErrReplaced) {
+			answer.ErrorDetail = &rpcstatus.Status{Code: int32(codes.Aborted), Message: rejection.Error()}
 			sendLast(stream, answer)
-			return wasServed, refusal
+			return wasServed, rejection
 		}
-		if refusal != nil {
-			answer.ErrorDetail = &rpcstatus.Status{Code: int32(codes.FailedPrecondition), Message: refusal.Error()}
+		if rejection != nil {
+			answer.ErrorDetail = &rpcstatus.Status{Code: int32(codes.FailedPrecondition), Message: rejection.Error()}
 		}
 		updates = nil
 		if err := stream.Send(answer); err != nil {
 			_, err = stream.Recv()
 			return wasServed, err
 		}
-		if needsUpdateAgain(refusal) {
-			return wasServed, refusal
+		if needsUpdateAgain(rejection) {
+			return wasServed, rejection
 		}
 		if !wasServed {
 			l.upstream.resetTimeouts()

@@ -66,7 +66,7 @@ func TestOlderAgent(t *testing.T) {
 	if err := last.Resources[0].Resource.UnmarshalTo(signed); err != nil {
 		t.Fatal(err)
 	}
-	described, err := verify(signed, f.authority.Certificates)
+	described, err := verify(signed, f.ca.Certificates)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -20,7 +20,7 @@ import (
 const renewalInterval = 10 * time.Minute
 
 // renewer replaces the agent's certificate: when a third of its time is over by the hub's clock,
-// when the hub has other authorities, and when the hub refuses it.
+// when the hub has other CAs, and when the hub refuses it.
 type renewer struct {
 	upstream *upstream
 	identity *identityFile
@@ -29,7 +29,7 @@ type renewer struct {
 
 	wake            chan struct{}
 	isRefused       atomic.Bool // a hub has refused the certificate
-	lacksAuthority  atomic.Bool // a hub has signed with a key that the agent does not know
+	lacksCA         atomic.Bool // a hub has signed with a key that the agent does not know
 	hopeless        *identity   // a hub has refused to renew it for good
 	isCheckComplete bool        // the last check needs no second attempt
 	failure         string      // of the last renewal
@@ -47,8 +47,8 @@ func (r *renewer) linkServed() {
 // that waits for approval.
 func (r *renewer) linkFailed(err error) {
 	switch {
-	case errors.Is(err, errUnknownAuthority):
-		r.lacksAuthority.Store(true)
+	case errors.Is(err, errUnknownCA):
+		r.lacksCA.Store(true)
 	case status.Code(err) == codes.Unauthenticated:
 		r.isRefused.Store(true)
 	default:
@@ -70,7 +70,7 @@ func (r *renewer) run(ctx context.Context) error {
 		case <-r.wake:
 		}
 		isRefused := r.isRefused.Swap(false) && r.hopeless != r.identity.current.Load()
-		isDue := r.lacksAuthority.Swap(false) || isRefused
+		isDue := r.lacksCA.Swap(false) || isRefused
 		if !isDue && !r.isCheckComplete {
 			var err error
 			isDue, err = r.check(ctx)
@@ -96,7 +96,7 @@ func (r *renewer) check(ctx context.Context) (isDue bool, err error) {
 	r.clock.set(now)
 	id := r.identity.current.Load()
 	age, lifetime := now.Sub(id.certificate.NotBefore), id.certificate.NotAfter.Sub(id.certificate.NotBefore)
-	return age > lifetime/3 || !slices.Equal(info.Authorities, access.KeyFingerprints(id.authorities)), nil
+	return age > lifetime/3 || !slices.Equal(info.Authorities, access.KeyFingerprints(id.cas)), nil
 }
 
 func (r *renewer) tryRenewal(ctx context.Context, isRefused bool) {
@@ -106,8 +106,8 @@ func (r *renewer) tryRenewal(ctx context.Context, isRefused bool) {
 		r.failure = ""
 		return
 	}
-	// After a final refusal, more attempts would only use up the hub's limit for this address.
-	if r.isCheckComplete = isFinalRefusal(err); r.isCheckComplete {
+	// After a final rejection, more attempts would only use up the hub's limit for this address.
+	if r.isCheckComplete = isFinalRejection(err); r.isCheckComplete {
 		r.hopeless = id
 	}
 	if reason := reasonOf(err); reason != r.failure { // each reason is logged once
@@ -153,7 +153,7 @@ func (r *renewer) renew(ctx context.Context, old *identity, isRefused bool) erro
 	})
 }
 
-// isFinalRefusal reports whether each hub would give the same answer to a request for a certificate.
-func isFinalRefusal(err error) bool {
+// isFinalRejection reports whether each hub would give the same answer to a request for a certificate.
+func isFinalRejection(err error) bool {
 	return slices.Contains([]codes.Code{codes.Unauthenticated, codes.PermissionDenied, codes.InvalidArgument, codes.NotFound}, status.Code(err))
 }

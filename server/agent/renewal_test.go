@@ -10,15 +10,15 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
-// TestNewAuthority checks that agents follow when the store gets another agent authority.
-func TestNewAuthority(t *testing.T) {
+// TestNewCA checks that agents follow when the store gets another agent CA.
+func TestNewCA(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	h, r := f.startHubAndAgent()
-	next := accesstest.NewAgentAuthority(t, time.Now())
-	next.Certificates = append(next.Certificates, f.authority.Certificates...)
-	f.store.MustApply(t, putAuthority(t, next))
+	next := accesstest.NewAgentCA(t, time.Now())
+	next.Certificates = append(next.Certificates, f.ca.Certificates...)
+	f.store.MustApply(t, putCA(t, next))
 	wait.True(t, "the agent knows the authority without any change", func() bool {
-		return slices.ContainsFunc(r.identity.current.Load().authorities, next.Certificates[0].Equal)
+		return slices.ContainsFunc(r.identity.current.Load().cas, next.Certificates[0].Equal)
 	})
 	putRoutes(t, f, "second", 1, 1)
 	f.waitInSync(r, h)

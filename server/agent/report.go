@@ -24,10 +24,10 @@ func (a *Agent) report(ctx context.Context) error {
 	failure := ""
 	for backoff.Sleep(ctx, reportInterval) {
 		current := own.latest()
-		refusal := a.link.Load().status.lastRefusal()
+		rejection := a.link.Load().status.lastRejection()
 		if current == nil {
-			if refusal != "" { // the next round tries again
-				_ = sender.send(ctx, &agentpb.ReportRequest{Cluster: own.cluster.ClusterName(), Refusal: refusal}, time.Time{})
+			if rejection != "" { // the next round tries again
+				_ = sender.send(ctx, &agentpb.ReportRequest{Cluster: own.cluster.ClusterName(), Refusal: rejection}, time.Time{})
 			}
 			continue
 		}
@@ -37,10 +37,10 @@ func (a *Agent) report(ctx context.Context) error {
 				a.log.Warn("the agent can't read back an istiod's configuration", "error", text)
 			}
 		}
-		next.Revision, next.HeldBack = current.checkpoint.Revision, own.refusal()
+		next.Revision, next.HeldBack = current.checkpoint.Revision, own.rejection()
 		next.Timeline, next.Hold = current.position.Timeline.ID, own.hold()
 		next.Version, next.AckError, next.ReadError = current.snap.Summary().XDSHash(), errorText(ackErr), errorText(err)
-		next.Refusal, next.ClockSkewSeconds = refusal, a.clock.skewSeconds()
+		next.Refusal, next.ClockSkewSeconds = rejection, a.clock.skewSeconds()
 		a.installation.addTo(next)
 		if err := sender.send(ctx, next, a.clusterStatus(a.link.Load()).Since); err != nil && ctx.Err() == nil {
 			a.log.Debug("a report could not be sent, the agent tries again", "error", reasonOf(err))

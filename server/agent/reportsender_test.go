@@ -121,13 +121,13 @@ func TestReportDigests(t *testing.T) {
 			t.Errorf("%s: the calls, and the stored types (-want +got):\n%s", step.name, diff)
 		}
 	}
-	stored := f.store.Set().AgentStatus(cluster)
+	stored := f.store.State().AgentStatus(cluster)
 	workloads, _ := json.Marshal(o.workloads)
 	want := []any{
 		"2 other " + report.HeldBack, &intent.ClusterFacts{Errors: []string{"the hub refuses the agent's facts: decode the facts: unexpected end of JSON input"}},
 		`[{"namespace":"shop","selector":"app=client"},{"namespace":"shop","selector":"app=server0","service":"svc0"}]`,
 	}
-	got := []any{fmt.Sprint(stored.Revision, " ", stored.Version, " ", stored.Report.HeldBack), f.store.Set().Facts(cluster).Facts, string(workloads)}
+	got := []any{fmt.Sprint(stored.Revision, " ", stored.Version, " ", stored.Report.HeldBack), f.store.State().Facts(cluster).Facts, string(workloads)}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("the last report, facts and workloads (-want +got):\n%s", diff)
 	}

@@ -31,19 +31,19 @@ import (
 	"github.com/meshwright/meshwright/snapshot/checkpoint"
 )
 
-// outboundWithKey returns the operation that gives cluster 1 a Secret with a private key.
-func outboundWithKey(t *testing.T, name string) intent.Op {
+// externalServiceWithKey returns the operation that gives cluster 1 a Secret with a private key.
+func externalServiceWithKey(t *testing.T, name string) intent.Op {
 	t.Helper()
 	pair := fleettest.KeyPair()
-	return fleettest.PutOp(t, fleettest.GroupPath(0)+"/traffic-group-intents/tg/outbound-intents/"+intent.Path(name), &intent.OutboundSpec{
+	return fleettest.PutOp(t, fleettest.GroupPath(0)+"/traffic-group-intents/tg/outbound-intents/"+intent.Path(name), &intent.ExternalServiceSpec{
 		App: "client", AppLabel: "app=client", ExternalServiceName: name + ".example", Port: 80, Protocol: "HTTP",
-		TLS: &intent.OutboundTLS{
+		TLS: &intent.ExternalServiceTLS{
 			Mode: intent.TLSMutual, ClientCertificate: pair.ServiceCertificate, ClientPrivateKey: pair.ServicePrivateKey, CACertificate: pair.ServiceCertificate,
 		},
 	})
 }
 
-// hasKey reports whether data has the private key of outboundWithKey, as a Secret or a PEM file has it.
+// hasKey reports whether data has the private key of externalServiceWithKey, as a Secret or a PEM file has it.
 func hasKey(t *testing.T, data []byte) bool {
 	t.Helper()
 	encoded := fleettest.KeyPair().ServicePrivateKey
@@ -83,7 +83,7 @@ func storesKey(t *testing.T, c Config) (found bool) {
 // gets its other objects.
 func TestWhoGetsSecrets(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
-	f.store.MustApply(t, outboundWithKey(t, "first"), fleettest.PutOp(t, "/v2/role-bindings/other", &intent.RoleBindingSpec{
+	f.store.MustApply(t, externalServiceWithKey(t, "first"), fleettest.PutOp(t, "/v2/role-bindings/other", &intent.RoleBindingSpec{
 		Role: intent.Edge, Cluster: "edge/c1", Subjects: []intent.Subject{{User: access.AgentName(fleettest.ClusterPath(0))}},
 	}))
 	h := f.startHub("")
@@ -158,7 +158,7 @@ func TestSecretsAreAudited(t *testing.T) {
 	}
 	var want []event
 	addKey := func(name string) {
-		op := outboundWithKey(t, name)
+		op := externalServiceWithKey(t, name)
 		f.store.MustApply(t, op)
 		key := intent.KeyRef{Path: op.Path, Fingerprint: intent.KeyFingerprint(fleettest.KeyPair().ServicePrivateKey)}
 		want = append(want, event{"audit", access.AgentName(fleettest.ClusterPath(1)), "edge/c1", []intent.KeyRef{key}})
@@ -193,7 +193,7 @@ func TestSecretsAreAudited(t *testing.T) {
 // shows them.
 func TestSecretsNeedRights(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
-	f.store.MustApply(t, outboundWithKey(t, "first"))
+	f.store.MustApply(t, externalServiceWithKey(t, "first"))
 	h := f.startHub("")
 	relaying := f.config(fleettest.ClusterPath(1), h)
 	mustStop(t, f.startInSync(relaying, h))

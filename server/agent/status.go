@@ -28,14 +28,14 @@ type linkStatus struct {
 	isConnected bool
 	since       time.Time
 	reason      string // why the last stream ended
-	refusal     string // the same, if a hub that accepts the certificate has refused it
+	rejection   string // the same, if a hub that accepts the certificate has refused it
 }
 
 func (s *linkStatus) connected() {
 	s.gauge.Set(1)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.isConnected, s.since, s.reason, s.refusal = true, s.now(), "", ""
+	s.isConnected, s.since, s.reason, s.rejection = true, s.now(), "", ""
 	s.log.Info("a hub serves the agent")
 }
 
@@ -52,15 +52,15 @@ func (s *linkStatus) disconnected(err error) {
 	}
 	s.isConnected = false
 	if code := status.Code(err); code == codes.FailedPrecondition || code == codes.ResourceExhausted {
-		s.refusal = s.reason
+		s.rejection = s.reason
 	}
 }
 
-// lastRefusal returns why a hub has refused the stream since one last served it, or "".
-func (s *linkStatus) lastRefusal() string {
+// lastRejection returns why a hub has refused the stream since one last served it, or "".
+func (s *linkStatus) lastRejection() string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.refusal
+	return s.rejection
 }
 
 // clusterStatus is the response of /status.

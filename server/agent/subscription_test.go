@@ -91,7 +91,7 @@ func (f *fleet) waitBuilt(h *hub, cluster intent.Path) *hub {
 	f.t.Helper()
 	f.t.Cleanup(h.snapshots.Watch(cluster).Stop)
 	wait.True(f.t, "the hub has built the snapshot", func() bool {
-		return h.snapshots.Revision() == f.store.Set().Revision() && h.snapshots.Snapshot(cluster) != nil
+		return h.snapshots.Revision() == f.store.State().Revision() && h.snapshots.Snapshot(cluster) != nil
 	})
 	return h
 }
@@ -107,7 +107,7 @@ func (f *fleet) storeReport(h *hub) func() bool {
 				f.t.Error(err)
 			}
 		}
-		return f.store.Set().AgentStatus(fleettest.ClusterPath(1)).Revision == f.store.Set().Revision()
+		return f.store.State().AgentStatus(fleettest.ClusterPath(1)).Revision == f.store.State().Revision()
 	}
 }
 
@@ -124,7 +124,7 @@ func TestReconnectCost(t *testing.T) {
 		}
 		return ops
 	}
-	everyKind := []intent.Op{outboundWithKey(t, "first")}
+	everyKind := []intent.Op{externalServiceWithKey(t, "first")}
 	for _, kind := range resource.Types[resource.NetworkPolicy:] {
 		everyKind = append(everyKind, rawObject(t, kind.ID, "{}"))
 	}
@@ -184,7 +184,7 @@ func TestFirstSyncCost(t *testing.T) {
 		f.store.MustApply(t, fleettest.PutOp(t, cluster, spec, "index", "0"))
 		h := f.waitBuilt(f.startHub(""), cluster)
 		costs = append(costs, connectionCost(t, withKubernetes(t, f.config(cluster, h)), h.addr, withoutReport).messages)
-		objects, err := new(bundle.Query).Objects(h.snapshots.Build(f.store.Set(), cluster))
+		objects, err := new(bundle.Query).Objects(h.snapshots.Build(f.store.State(), cluster))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -12,11 +12,11 @@ import (
 var errUnknownHub = errors.New("the hub does not have the agent authority of the agent's certificate or join token: " +
 	"if its store is new, restore a backup or give the agent a new token")
 
-// hubTrust authenticates hubs. A node proves that it has the key of an agent authority. The proof depends
+// hubTrust authenticates hubs. A node proves that it has the key of an agent CA. The proof depends
 // neither on --xds-cert nor on a clock.
 type hubTrust struct {
 	identity *identityFile
-	pin      string // of a join token; if it is set, the authorities of the certificate do not count
+	pin      string // of a join token; if it is set, the CAs of the certificate do not count
 }
 
 // fingerprints returns those of the keys by which a node may identify itself.
@@ -25,7 +25,7 @@ func (t *hubTrust) fingerprints() []string {
 		return []string{t.pin}
 	}
 	if id := t.identity.current.Load(); id != nil {
-		return access.KeyFingerprints(id.authorities)
+		return access.KeyFingerprints(id.cas)
 	}
 	return nil
 }
@@ -38,7 +38,7 @@ func (t *hubTrust) tlsConfig() *tls.Config {
 		VerifyConnection:   func(s tls.ConnectionState) error { return t.verify(s.PeerCertificates) },
 	}
 	for _, fingerprint := range t.fingerprints() {
-		c.NextProtos = append(c.NextProtos, access.AuthorityProtocol(fingerprint))
+		c.NextProtos = append(c.NextProtos, access.CAProtocol(fingerprint))
 	}
 	return c
 }

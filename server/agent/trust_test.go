@@ -13,7 +13,7 @@ import (
 )
 
 // TestReturnThroughProxy lets an agent with a wrong clock join through a TCP proxy. While it is away, the
-// agent authority is rotated, and the hub restarts with a certificate of another CA.
+// agent CA is rotated, and the hub restarts with a certificate of another CA.
 func TestReturnThroughProxy(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	h, cluster := f.startHub(""), fleettest.ClusterPath(1)
@@ -22,11 +22,11 @@ func TestReturnThroughProxy(t *testing.T) {
 	testfile.Remove(t, c.identityPath())
 	mustStop(t, f.startInSync(c, h))
 
-	next := accesstest.NewAgentAuthority(t, time.Now())
-	next.Certificates = append(next.Certificates, f.authority.Certificates...)
-	f.store.MustApply(t, putAuthority(t, next))
+	next := accesstest.NewAgentCA(t, time.Now())
+	next.Certificates = append(next.Certificates, f.ca.Certificates...)
+	f.store.MustApply(t, putCA(t, next))
 	h.stop()
-	f.servers = accesstest.NewAuthority(t)
+	f.servers = accesstest.NewCA(t)
 	h = f.startHub(h.addr)
 	putRoutes(t, f, "meanwhile", 1, 1)
 
@@ -40,7 +40,7 @@ func TestReturnThroughProxy(t *testing.T) {
 func TestAgentIsNoHub(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	_, a := f.startHubAndAgent()
-	chain := []*x509.Certificate{a.identity.current.Load().certificate, f.authority.Certificates[0]}
+	chain := []*x509.Certificate{a.identity.current.Load().certificate, f.ca.Certificates[0]}
 	if err := a.upstream.trust.verify(chain); !errors.Is(err, errUnknownHub) {
 		t.Errorf("got %v, want %v", err, errUnknownHub)
 	}

@@ -72,7 +72,7 @@ func TestJoinPassesOtherStore(t *testing.T) {
 func TestUnreadyHub(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	h := f.startHub("")
-	unready := &fleet{t: t, store: testStore{fleettest.NewMemoryStore()}, authority: f.authority, servers: f.servers}
+	unready := &fleet{t: t, store: testStore{fleettest.NewMemoryStore()}, ca: f.ca, servers: f.servers}
 	unready.store.Ready = make(chan struct{})
 	other := unready.startHub("")
 	c := f.config(fleettest.ClusterPath(1), other, other, other, h) // it most likely begins with the other one

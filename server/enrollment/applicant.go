@@ -21,8 +21,8 @@ type applicant struct {
 
 // isAdmitted reports whether an admin has approved the agent's key, or a token was used up for
 // it: the agent then asks again because it did not get the answer.
-func (a *applicant) isAdmitted(set *state.Set) bool {
-	return slices.ContainsFunc(set.Agent(a.cluster).JoinTokens, func(t intent.JoinToken) bool {
+func (a *applicant) isAdmitted(st *state.State) bool {
+	return slices.ContainsFunc(st.Agent(a.cluster).JoinTokens, func(t intent.JoinToken) bool {
 		return t.UsedBy == a.fingerprint && a.now.Before(t.ExpiresAt)
 	})
 }

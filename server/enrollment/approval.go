@@ -22,27 +22,27 @@ const (
 
 // requestApproval makes an agent wait for approval, and stores its join request unless it has one.
 // sharedToken is the ID of its token, or "".
-func requestApproval(set *state.Set, a *applicant, reason, sharedToken string) (admission, error) {
-	if err := checkQuarantine(set, a.cluster); err != nil {
+func requestApproval(st *state.State, a *applicant, reason, sharedToken string) (admission, error) {
+	if err := checkQuarantine(st, a.cluster); err != nil {
 		return admission{}, err
 	}
 	request := &intent.JoinRequestSpec{Reason: reason, Address: a.address, SharedToken: sharedToken, ExpiresAt: a.now.Add(requestLifetime)}
-	switch known := set.JoinRequest(a.requestPath(), a.now); {
+	switch known := st.JoinRequest(a.requestPath(), a.now); {
 	case known == nil:
-		return createRequest(set, a, request)
+		return createRequest(st, a, request)
 	case known.Denied:
 		return admission{}, refusef(codes.PermissionDenied, "%s, and an admin has denied the agent's key %s", reason, a.fingerprint)
 	}
 	return admission{request: request}, nil
 }
 
-func createRequest(set *state.Set, a *applicant, request *intent.JoinRequestSpec) (admission, error) {
-	ops := []intent.Op{set.Replace(a.requestPath(), request)}
+func createRequest(st *state.State, a *applicant, request *intent.JoinRequestSpec) (admission, error) {
+	ops := []intent.Op{st.Replace(a.requestPath(), request)}
 	var ofCluster, ofToken int
-	for o := range set.List(intent.KindJoinRequest, "") {
+	for o := range st.List(intent.KindJoinRequest, "") {
 		switch other := o.Spec.(*intent.JoinRequestSpec); {
 		case o.Path == a.requestPath():
-		case set.HasLapsed(o, a.now):
+		case st.HasLapsed(o, a.now):
 			if len(ops) <= maxLapsedDeletes {
 				ops = append(ops, state.DeleteOp(o))
 			}
@@ -61,8 +61,8 @@ func createRequest(set *state.Set, a *applicant, request *intent.JoinRequestSpec
 
 // checkQuarantine refuses the agents of a quarantined cluster. The code has them ask again, so that an admin
 // can approve them after a release.
-func checkQuarantine(set *state.Set, cluster intent.Path) error {
-	if set.IsQuarantined(cluster) {
+func checkQuarantine(st *state.State, cluster intent.Path) error {
+	if st.IsQuarantined(cluster) {
 		return refusef(codes.FailedPrecondition, "the cluster %s is quarantined", cluster.ClusterName())
 	}
 	return nil

@@ -23,25 +23,25 @@ import (
 // sharedToken returns a shared token that is good for an hour, as a function of a site's name.
 func (h *hub) sharedToken() (forSite func(name string) string, id string) {
 	token, id, hash := access.NewSharedToken("acme")
-	h.apply(h.store.Set().Replace(intent.SharedTokenPath(id), &intent.SharedTokenSpec{Hash: hash, Provider: "acme", TrustDomainSuffix: "example", ExpiresAt: h.now.Add(time.Hour)}))
+	h.apply(h.store.State().Replace(intent.SharedTokenPath(id), &intent.SharedTokenSpec{Hash: hash, Provider: "acme", TrustDomainSuffix: "example", ExpiresAt: h.now.Add(time.Hour)}))
 	return func(name string) string { return strings.Replace(token, access.AnyCluster, name, 1) }, id
 }
 
 // TestRequestLimits counts the writes that agents without a good credential cause. Each comes from
-// an address of its own, so that the limit of refusals does not hide the others.
+// an address of its own, so that the limit of rejections does not hide the others.
 func TestRequestLimits(t *testing.T) {
 	h := newHub(t)
 	var got []string
 	var host byte
 	try := func(what, token string, agents ...*agent) {
-		before, line := h.store.Set().Revision(), what+":"
+		before, line := h.store.State().Revision(), what+":"
 		for _, a := range agents {
 			host++
 			ctx := peer.NewContext(t.Context(), &peer.Peer{Addr: &net.TCPAddr{IP: net.IPv4(192, 0, 2, host)}})
 			_, err := h.Join(ctx, enrollment.NewJoinRequest(token, a.request(t)))
 			line += " " + status.Code(err).String()
 		}
-		got = append(got, fmt.Sprintf("%s; %d writes, %d requests", line, h.store.Set().Revision()-before, h.store.Set().Len(intent.KindJoinRequest)))
+		got = append(got, fmt.Sprintf("%s; %d writes, %d requests", line, h.store.State().Revision()-before, h.store.State().Len(intent.KindJoinRequest)))
 	}
 	used := h.token()
 	shared, id := h.sharedToken()
@@ -59,13 +59,13 @@ func TestRequestLimits(t *testing.T) {
 	var ops []intent.Op
 	for i := range 995 {
 		p := intent.JoinRequestPath(intent.ClusterPath("acme", fmt.Sprint("site-", i)), "key")
-		ops = append(ops, h.store.Set().Replace(p, &intent.JoinRequestSpec{SharedToken: id, ExpiresAt: h.now.Add(time.Hour)}))
+		ops = append(ops, h.store.State().Replace(p, &intent.JoinRequestSpec{SharedToken: id, ExpiresAt: h.now.Add(time.Hour)}))
 	}
 	h.apply(ops...)
 	try("a thousand sites wait", shared("shop-3"), newAgent(t))
 	h.now = h.now.Add(time.Hour)
 	try("the token has expired", shared("shop-2"), newAgent(t), waiting)
-	h.apply(state.DeleteOp(h.store.Set().Get(intent.SharedTokenPath(id))))
+	h.apply(state.DeleteOp(h.store.State().Get(intent.SharedTokenPath(id))))
 	try("it is revoked", shared("shop-2"), waiting)
 	h.now = h.now.Add(7 * 24 * time.Hour)
 	try("a request deletes lapsed ones", used, newAgent(t))
@@ -89,23 +89,23 @@ func TestRequestLimits(t *testing.T) {
 		t.Errorf("answers (-want +got):\n%s", diff)
 	}
 	h.deleteCluster()
-	if left := slices.Collect(h.store.Set().List(intent.KindJoinRequest, intent.JoinRequestsOf(shop))); len(left) > 0 {
+	if left := slices.Collect(h.store.State().List(intent.KindJoinRequest, intent.JoinRequestsOf(shop))); len(left) > 0 {
 		t.Errorf("the deleted cluster has %d join requests", len(left))
 	}
 }
 
-// TestForgedExpiredCertificate checks that an expired certificate of another authority gets no
+// TestForgedExpiredCertificate checks that an expired certificate of another CA gets no
 // join request. X.509 checks the time before the signature.
 func TestForgedExpiredCertificate(t *testing.T) {
 	h, stranger := newHub(t), newAgent(t)
 	long := h.now.Add(-200 * 24 * time.Hour)
-	certificate, err := accesstest.NewAgentAuthority(t, long).IssueEdgeCertificate(shop.ClusterName(), &stranger.key.PublicKey, long)
+	certificate, err := accesstest.NewAgentCA(t, long).IssueEdgeCertificate(shop.ClusterName(), &stranger.key.PublicKey, long)
 	if err != nil {
 		t.Fatal(err)
 	}
 	stranger.credentials = &agentpb.Credentials{Certificate: certificate.Raw}
 	const want = "the client certificate is of no authority that this server trusts"
-	if got := stranger.renew(h, func(*agentpb.RenewRequest) {}); got != want || h.store.Set().Len(intent.KindJoinRequest) > 0 {
-		t.Errorf("%q and %d join requests, want %q and none", got, h.store.Set().Len(intent.KindJoinRequest), want)
+	if got := stranger.renew(h, func(*agentpb.RenewRequest) {}); got != want || h.store.State().Len(intent.KindJoinRequest) > 0 {
+		t.Errorf("%q and %d join requests, want %q and none", got, h.store.State().Len(intent.KindJoinRequest), want)
 	}
 }

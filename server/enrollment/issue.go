@@ -36,21 +36,21 @@ func parseRequest(der []byte) (*applicant, error) {
 	return &applicant{key: key, fingerprint: access.KeyFingerprint(request.RawSubjectPublicKeyInfo)}, nil
 }
 
-func (s *Server) authority(set *state.Set) (*access.Authority, error) {
-	authority, err := s.config.Authorities.Authority(set)
-	if err == nil && authority == nil {
+func (s *Server) ca(st *state.State) (*access.CA, error) {
+	ca, err := s.config.Authorities.CA(st)
+	if err == nil && ca == nil {
 		err = errors.New("the store has no agent authority")
 	}
-	return authority, err
+	return ca, err
 }
 
-// issue issues a certificate for an agent, as of a Set.
-func (s *Server) issue(set *state.Set, a *applicant) (*agentpb.Credentials, error) {
+// issue issues a certificate for an agent, as of a State.
+func (s *Server) issue(st *state.State, a *applicant) (*agentpb.Credentials, error) {
 	cluster, key := a.cluster, a.key
-	if err := checkQuarantine(set, cluster); err != nil {
+	if err := checkQuarantine(st, cluster); err != nil {
 		return nil, err
 	}
-	authority, err := s.authority(set)
+	ca, err := s.ca(st)
 	if err != nil {
 		return nil, err
 	}
@@ -63,15 +63,15 @@ func (s *Server) issue(set *state.Set, a *applicant) (*agentpb.Credentials, erro
 	if a.validSince.After(start) && !a.validSince.After(now) {
 		start = a.validSince
 	}
-	if from := set.AgentCertificatesValidFrom(cluster); from.After(start) {
+	if from := st.AgentCertificatesValidFrom(cluster); from.After(start) {
 		start = from
 	}
-	certificate, err := authority.IssueEdgeCertificate(cluster.ClusterName(), key, start)
+	certificate, err := ca.IssueEdgeCertificate(cluster.ClusterName(), key, start)
 	if err != nil {
 		return nil, err
 	}
 	credentials := &agentpb.Credentials{Cluster: cluster.ClusterName(), Certificate: certificate.Raw}
-	for _, c := range authority.Certificates {
+	for _, c := range ca.Certificates {
 		credentials.Authorities = append(credentials.Authorities, c.Raw)
 	}
 	return credentials, nil

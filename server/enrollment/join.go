@@ -22,53 +22,53 @@ func NewJoinRequest(token string, certificateRequest []byte) *agentpb.JoinReques
 
 // Join exchanges a join token for the first certificate of an agent.
 func (s *Server) Join(ctx context.Context, r *agentpb.JoinRequest) (*agentpb.Credentials, error) {
-	return s.answer(ctx, "join", r.CertificateRequest, func(set *state.Set, a *applicant) (admission, error) {
+	return s.answer(ctx, "join", r.CertificateRequest, func(st *state.State, a *applicant) (admission, error) {
 		hash, isSigned := access.VerifyJoin(r.Cluster, r.TokenKey, r.Signature, r.CertificateRequest)
 		if a.cluster = intent.ParseClusterName(r.Cluster); a.cluster == "" || !isSigned {
 			return admission{}, refusef(codes.InvalidArgument, "this is not a join token: `meshwright cluster token PROVIDER/CLUSTER` makes one, and a shared token needs the cluster's name in the place of its %s", access.AnyCluster)
 		}
-		if a.isAdmitted(set) {
+		if a.isAdmitted(st) {
 			return admission{}, nil
 		}
-		tokens := set.Agent(a.cluster).JoinTokens
+		tokens := st.Agent(a.cluster).JoinTokens
 		i := slices.IndexFunc(tokens, func(t intent.JoinToken) bool { return t.Hash == hash })
 		switch {
 		case i < 0:
-			return useSharedToken(set, a, hash)
+			return useSharedToken(st, a, hash)
 		case !tokens[i].UsedAt.IsZero() && tokens[i].UsedBy != a.fingerprint:
-			return requestApproval(set, a, "the join token was used at "+tokens[i].UsedAt.Format(time.RFC3339)+", and is good for one agent", "")
+			return requestApproval(st, a, "the join token was used at "+tokens[i].UsedAt.Format(time.RFC3339)+", and is good for one agent", "")
 		case !a.now.Before(tokens[i].ExpiresAt):
-			return requestApproval(set, a, "the join token expired at "+tokens[i].ExpiresAt.Format(time.RFC3339), "")
+			return requestApproval(st, a, "the join token expired at "+tokens[i].ExpiresAt.Format(time.RFC3339), "")
 		}
-		return useToken(set, a, i), nil
+		return useToken(st, a, i), nil
 	})
 }
 
 // useToken uses up the join token at an index of the agent record. An earlier join request of
 // the agent is thereby settled.
-func useToken(set *state.Set, a *applicant, i int) admission {
-	agent := set.Agent(a.cluster)
+func useToken(st *state.State, a *applicant, i int) admission {
+	agent := st.Agent(a.cluster)
 	agent.JoinTokens = slices.Clone(agent.JoinTokens)
 	agent.JoinTokens[i].UsedAt, agent.JoinTokens[i].UsedBy = a.now, a.fingerprint
-	ops := []intent.Op{set.PutAgent(a.cluster, agent)}
-	if request := set.Get(a.requestPath()); request != nil {
+	ops := []intent.Op{st.PutAgent(a.cluster, agent)}
+	if request := st.Get(a.requestPath()); request != nil {
 		ops = append(ops, state.DeleteOp(request))
 	}
 	return admission{ops: ops}
 }
 
 // useSharedToken asks for the approval of a site that has a shared token.
-func useSharedToken(set *state.Set, a *applicant, hash string) (admission, error) {
+func useSharedToken(st *state.State, a *applicant, hash string) (admission, error) {
 	id := access.SharedTokenID(hash)
-	token := set.SharedToken(id)
+	token := st.SharedToken(id)
 	if token == nil || token.Hash != hash {
 		return admission{}, refusef(codes.Unauthenticated, "the join token is not known: it is old, or it was revoked, or its cluster was deleted: make a new one")
 	}
-	if !a.now.Before(token.ExpiresAt) && set.JoinRequest(a.requestPath(), a.now) == nil {
+	if !a.now.Before(token.ExpiresAt) && st.JoinRequest(a.requestPath(), a.now) == nil {
 		return admission{}, refusef(codes.Unauthenticated, "the shared token expired at %s: make a new one", token.ExpiresAt.Format(time.RFC3339))
 	}
 	if err := token.Cluster(a.cluster.Name()).Validate(); err != nil {
 		return admission{}, refusef(codes.InvalidArgument, "choose another name for the cluster: %v", err)
 	}
-	return requestApproval(set, a, "the join token is shared by many sites", id)
+	return requestApproval(st, a, "the join token is shared by many sites", id)
 }

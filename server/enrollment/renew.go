@@ -16,33 +16,33 @@ import (
 // Renew exchanges a certificate for a new one. One that has expired or was revoked needs an
 // admin's approval.
 func (s *Server) Renew(ctx context.Context, r *agentpb.RenewRequest) (*agentpb.Credentials, error) {
-	return s.answer(ctx, "renew", r.CertificateRequest, func(set *state.Set, a *applicant) (admission, error) {
-		authority, err := s.authority(set)
+	return s.answer(ctx, "renew", r.CertificateRequest, func(st *state.State, a *applicant) (admission, error) {
+		ca, err := s.ca(st)
 		if err != nil {
 			return admission{}, err
 		}
-		agent, err := identify(authority, r, a.now)
+		agent, err := identify(ca, r, a.now)
 		if err != nil {
 			return admission{}, err
 		}
 		a.cluster, a.validSince = agent.EdgeCluster(), agent.IssuedAt()
 		switch {
-		case set.Get(a.cluster) == nil:
+		case st.Get(a.cluster) == nil:
 			return admission{}, refusef(codes.Unauthenticated, "%v", access.ErrRevoked)
-		case a.isAdmitted(set):
+		case a.isAdmitted(st):
 			return admission{}, nil
-		case agent.IsRevoked(set, authority):
-			return requestApproval(set, a, "the agent's certificate was revoked", "")
+		case agent.IsRevoked(st, ca):
+			return requestApproval(st, a, "the agent's certificate was revoked", "")
 		case !a.now.Before(agent.ExpiresAt):
-			return requestApproval(set, a, "the agent's certificate expired at "+agent.ExpiresAt.UTC().Format(time.RFC3339), "")
+			return requestApproval(st, a, "the agent's certificate expired at "+agent.ExpiresAt.UTC().Format(time.RFC3339), "")
 		}
 		return admission{}, nil
 	})
 }
 
-// identify returns the identity of an agent that has the key of a certificate from the authority.
+// identify returns the identity of an agent that has the key of a certificate from the CA.
 // The certificate may have expired.
-func identify(authority *access.Authority, r *agentpb.RenewRequest, now time.Time) (*access.Identity, error) {
+func identify(ca *access.CA, r *agentpb.RenewRequest, now time.Time) (*access.Identity, error) {
 	if len(r.Certificate) > maxRequestBytes {
 		return nil, refusef(codes.InvalidArgument, "the certificate has %d bytes, and may have %d", len(r.Certificate), maxRequestBytes)
 	}
@@ -50,9 +50,9 @@ func identify(authority *access.Authority, r *agentpb.RenewRequest, now time.Tim
 	if err != nil {
 		return nil, refusef(codes.InvalidArgument, "the certificate is not valid: %v", err)
 	}
-	agent, err := authority.IdentifyAgent(certificate, now)
+	agent, err := ca.IdentifyAgent(certificate, now)
 	if errors.Is(err, access.ErrAgentExpired) && now.After(certificate.NotAfter) { // which says nothing of the issuer
-		agent, err = authority.IdentifyAgent(certificate, certificate.NotAfter)
+		agent, err = ca.IdentifyAgent(certificate, certificate.NotAfter)
 	}
 	if err == nil {
 		err = access.VerifySignature([]*x509.Certificate{certificate}, access.RenewalSignature, r.CertificateRequest, r.Signature)
@@ -63,12 +63,12 @@ func identify(authority *access.Authority, r *agentpb.RenewRequest, now time.Tim
 	return agent, nil
 }
 
-// GetHubInfo tells an agent the time and the current authorities, by which it knows when to renew.
+// GetHubInfo tells an agent the time and the current CAs, by which it knows when to renew.
 // Neither is a secret.
 func (s *Server) GetHubInfo(context.Context, *agentpb.HubInfoRequest) (*agentpb.HubInfo, error) {
-	authority, err := s.authority(s.config.Store.Set())
+	ca, err := s.ca(s.config.Store.State())
 	if err != nil {
 		return nil, errUnavailable
 	}
-	return &agentpb.HubInfo{UnixTime: s.config.Now().Unix(), Authorities: access.KeyFingerprints(authority.Certificates)}, nil
+	return &agentpb.HubInfo{UnixTime: s.config.Now().Unix(), Authorities: access.KeyFingerprints(ca.Certificates)}, nil
 }

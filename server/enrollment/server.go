@@ -24,16 +24,16 @@ import (
 
 // Store is the replicated store.
 type Store interface {
-	Set() *state.Set
+	State() *state.State
 	state.Updater
-	// Barrier waits until Set has everything that was committed before the call.
+	// Barrier waits until State has everything that was committed before the call.
 	Barrier(context.Context) error
 }
 
 // Config holds the dependencies of a Server.
 type Config struct {
 	Store       Store
-	Authorities *access.AuthorityCache
+	Authorities *access.CACache
 	Logger      *slog.Logger
 	Registerer  prometheus.Registerer
 	Now         func() time.Time
@@ -45,31 +45,31 @@ type Server struct {
 
 	config      Config
 	enrollments *prometheus.CounterVec
-	refusals    *lru.Cache[string, *rate.Limiter] // by the address of the peer
+	rejections  *lru.Cache[string, *rate.Limiter] // by the address of the peer
 }
 
 // A peer may be refused this often at once, and then once in each interval. An agent that is
 // refused stops, so only mistakes and attacks get here. The limit spares the log, and never stops a good
 // credential: behind a load balancer or a proxy, all agents have the address of the attacker.
 const (
-	maxRefusals     = 10
-	refusalInterval = 10 * time.Second
-	maxPeers        = 10_000 // whose refusals are remembered
+	maxRejections     = 10
+	rejectionInterval = 10 * time.Second
+	maxPeers          = 10_000 // whose rejections are remembered
 )
 
 var (
-	errTooManyRefusals = status.Error(codes.ResourceExhausted, "requests from this address were refused too often: try again in a minute")
-	errUnavailable     = status.Error(codes.Unavailable, "the hub can't issue certificates now: try again")
+	errTooManyRejections = status.Error(codes.ResourceExhausted, "requests from this address were refused too often: try again in a minute")
+	errUnavailable       = status.Error(codes.Unavailable, "the hub can't issue certificates now: try again")
 )
 
 // New returns a Server.
 func New(config Config) *Server {
-	refusals, err := lru.New[string, *rate.Limiter](maxPeers)
+	rejections, err := lru.New[string, *rate.Limiter](maxPeers)
 	if err != nil {
 		panic(err) // the size is positive
 	}
 	s := &Server{
-		config: config, refusals: refusals,
+		config: config, rejections: rejections,
 		enrollments: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "meshwright_agent_enrollments_total",
 			Help: "Requests of agents for certificates, by request (join, renew) and result: issued, waiting for approval, refused, limited if the peer was refused too often, failed if it may try again.",
@@ -85,7 +85,7 @@ func New(config Config) *Server {
 }
 
 // admitFunc finds the cluster of an agent, and decides on its request. An error refuses the agent, and stores nothing.
-type admitFunc func(*state.Set, *applicant) (admission, error)
+type admitFunc func(*state.State, *applicant) (admission, error)
 
 // An admission is the decision on an agent's request.
 type admission struct {
@@ -101,29 +101,29 @@ func (s *Server) answer(ctx context.Context, request string, certificateRequest 
 	}
 	credentials, err := s.admitAndIssue(ctx, address, certificateRequest, admit)
 	log := s.config.Logger.With("request", request, "peer", address)
-	var refusal refusalError
+	var rejection rejectionError
 	switch {
 	case err == nil:
 		s.enrollments.WithLabelValues(request, "issued").Inc()
 		log.InfoContext(ctx, "certificate issued to an agent", "cluster", credentials.Cluster)
 		return credentials, nil
-	case errors.As(err, &refusal) && refusal.code == codes.FailedPrecondition: // the agent has to ask again
+	case errors.As(err, &rejection) && rejection.code == codes.FailedPrecondition: // the agent has to ask again
 		s.enrollments.WithLabelValues(request, "waiting").Inc()
-		return nil, status.Error(refusal.code, refusal.reason)
-	case errors.As(err, &refusal) && !s.refusalsOf(address).AllowN(s.config.Now(), 1):
+		return nil, status.Error(rejection.code, rejection.reason)
+	case errors.As(err, &rejection) && !s.rejectionsOf(address).AllowN(s.config.Now(), 1):
 		s.enrollments.WithLabelValues(request, "limited").Inc()
-		return nil, errTooManyRefusals
-	case errors.As(err, &refusal):
+		return nil, errTooManyRejections
+	case errors.As(err, &rejection):
 		s.enrollments.WithLabelValues(request, "refused").Inc()
-		log.WarnContext(ctx, "agent refused", "reason", refusal.reason)
-		return nil, status.Error(refusal.code, refusal.reason)
+		log.WarnContext(ctx, "agent refused", "reason", rejection.reason)
+		return nil, status.Error(rejection.code, rejection.reason)
 	}
 	s.enrollments.WithLabelValues(request, "failed").Inc()
 	log.ErrorContext(ctx, "no certificate could be issued to an agent", "error", err)
 	return nil, errUnavailable
 }
 
-// admitAndIssue issues the certificate as of the Set in which the agent was admitted: a revocation
+// admitAndIssue issues the certificate as of the State in which the agent was admitted: a revocation
 // that comes later must count for it.
 func (s *Server) admitAndIssue(ctx context.Context, address string, certificateRequest []byte, admit admitFunc) (*agentpb.Credentials, error) {
 	a, err := parseRequest(certificateRequest)
@@ -134,14 +134,14 @@ func (s *Server) admitAndIssue(ctx context.Context, address string, certificateR
 	if err := s.config.Store.Barrier(ctx); err != nil {
 		return nil, err
 	}
-	var checked *state.Set
+	var checked *state.State
 	var decided admission
-	_, err = s.config.Store.Update(ctx, state.TenantPriority, func(set *state.Set) (_ *state.Outcome, err error) {
-		checked, a.address, a.now = set, address, s.config.Now().UTC().Truncate(time.Millisecond)
-		if decided, err = admit(set, a); err != nil || len(decided.ops) == 0 {
+	_, err = s.config.Store.Update(ctx, state.TenantPriority, func(st *state.State) (_ *state.Outcome, err error) {
+		checked, a.address, a.now = st, address, s.config.Now().UTC().Truncate(time.Millisecond)
+		if decided, err = admit(st, a); err != nil || len(decided.ops) == 0 {
 			return nil, err
 		}
-		d, err := rules.Decide(set, rules.Command{Kind: rules.Transact, At: a.now, By: access.AgentName(a.cluster), Ops: decided.ops})
+		d, err := rules.Decide(st, rules.Command{Kind: rules.Transact, At: a.now, By: access.AgentName(a.cluster), Ops: decided.ops})
 		if err != nil {
 			return nil, err
 		}
@@ -160,29 +160,29 @@ func (s *Server) admitAndIssue(ctx context.Context, address string, certificateR
 	return s.issue(checked, a)
 }
 
-// refusalsOf returns the limit of refusals for the host of an address.
-func (s *Server) refusalsOf(address string) *rate.Limiter {
+// rejectionsOf returns the limit of rejections for the host of an address.
+func (s *Server) rejectionsOf(address string) *rate.Limiter {
 	if host, _, err := net.SplitHostPort(address); err == nil {
 		address = host
 	}
-	limiter, known := s.refusals.Get(address)
+	limiter, known := s.rejections.Get(address)
 	if !known {
-		limiter = rate.NewLimiter(rate.Every(refusalInterval), maxRefusals)
-		if first, found, _ := s.refusals.PeekOrAdd(address, limiter); found { // another request was first
+		limiter = rate.NewLimiter(rate.Every(rejectionInterval), maxRejections)
+		if first, found, _ := s.rejections.PeekOrAdd(address, limiter); found { // another request was first
 			limiter = first
 		}
 	}
 	return limiter
 }
 
-// refusalError is why an agent gets no certificate, whichever hub it asks.
-type refusalError struct {
+// rejectionError is why an agent gets no certificate, whichever hub it asks.
+type rejectionError struct {
 	code   codes.Code
 	reason string // one sentence for the operator of the agent
 }
 
-func (e refusalError) Error() string { return e.reason }
+func (e rejectionError) Error() string { return e.reason }
 
 func refusef(code codes.Code, format string, args ...any) error {
-	return refusalError{code, fmt.Sprintf(format, args...)}
+	return rejectionError{code, fmt.Sprintf(format, args...)}
 }

@@ -61,11 +61,11 @@ func newHub(t *testing.T) *hub {
 	}
 	h := &hub{t: t, store: store, now: time.Now().Truncate(time.Second), registry: prometheus.NewRegistry()}
 	h.Server = enrollment.New(enrollment.Config{
-		Store: store, Authorities: &access.AuthorityCache{}, Logger: slog.New(slog.NewTextHandler(&h.log, nil)),
+		Store: store, Authorities: &access.CACache{}, Logger: slog.New(slog.NewTextHandler(&h.log, nil)),
 		Registerer: h.registry, Now: func() time.Time { return h.now },
 	})
 	h.apply(intent.Op{Method: intent.Put, Path: shop, Object: &intent.Object{Metadata: intent.Metadata{Name: shop.Name()}, Spec: &intent.ClusterSpec{}}})
-	h.replaceAuthority()
+	h.replaceCA()
 	return h
 }
 
@@ -76,23 +76,23 @@ func (h *hub) apply(ops ...intent.Op) {
 	}
 }
 
-func (h *hub) replaceAuthority() {
+func (h *hub) replaceCA() {
 	h.t.Helper()
-	h.apply(fleettest.PutOp(h.t, intent.AgentAuthorityPath, accesstest.SpecOf(h.t, accesstest.NewAgentAuthority(h.t, h.now))))
+	h.apply(fleettest.PutOp(h.t, intent.AgentCAPath, accesstest.SpecOf(h.t, accesstest.NewAgentCA(h.t, h.now))))
 }
 
 // token returns a new join token that is good for an hour.
 func (h *hub) token() string {
 	h.t.Helper()
 	token, hash := access.NewJoinToken(shop)
-	agent := h.store.Set().Agent(shop)
+	agent := h.store.State().Agent(shop)
 	agent.JoinTokens = append(agent.JoinTokens[:len(agent.JoinTokens):len(agent.JoinTokens)], intent.JoinToken{Hash: hash, ExpiresAt: h.now.Add(time.Hour)})
-	h.apply(h.store.Set().PutAgent(shop, agent))
+	h.apply(h.store.State().PutAgent(shop, agent))
 	return token
 }
 
 func (h *hub) revoke() {
-	h.apply(h.store.Set().PutAgent(shop, intent.AgentSpec{CertificatesValidFrom: h.now}))
+	h.apply(h.store.State().PutAgent(shop, intent.AgentSpec{CertificatesValidFrom: h.now}))
 }
 
 func (h *hub) deleteCluster() { h.apply(intent.Op{Method: intent.Delete, Path: shop}) }
@@ -126,11 +126,11 @@ func (r *agent) renew(h *hub, change func(*agentpb.RenewRequest)) string {
 	}
 	change(request)
 	credentials, err := h.Renew(h.t.Context(), request)
-	refusal := next.accept(h, credentials, err)
-	if refusal == "" {
+	rejection := next.accept(h, credentials, err)
+	if rejection == "" {
 		*r = *next
 	}
-	return refusal
+	return rejection
 }
 
 // accept checks the credentials that an agent got.
@@ -143,18 +143,18 @@ func (r *agent) accept(h *hub, credentials *agentpb.Credentials, err error) stri
 	if err != nil {
 		h.t.Fatal(err)
 	}
-	authority, err := new(access.AuthorityCache).Authority(h.store.Set())
+	ca, err := new(access.CACache).CA(h.store.State())
 	if err != nil {
 		h.t.Fatal(err)
 	}
-	id, err := authority.IdentifyAgent(certificate, h.now)
+	id, err := ca.IdentifyAgent(certificate, h.now)
 	if err != nil {
 		h.t.Fatalf("the hub does not accept its own certificate: %v", err)
 	}
-	if id.EdgeCluster() != shop || id.IsRevoked(h.store.Set(), authority) || credentials.Cluster != "acme/shop-1" || !r.key.PublicKey.Equal(certificate.PublicKey) {
-		h.t.Errorf("the certificate is for %s and %s, and revoked: %t", id.Name, credentials.Cluster, id.IsRevoked(h.store.Set(), authority))
+	if id.EdgeCluster() != shop || id.IsRevoked(h.store.State(), ca) || credentials.Cluster != "acme/shop-1" || !r.key.PublicKey.Equal(certificate.PublicKey) {
+		h.t.Errorf("the certificate is for %s and %s, and revoked: %t", id.Name, credentials.Cluster, id.IsRevoked(h.store.State(), ca))
 	}
-	if !bytes.Equal(credentials.Authorities[0], authority.Certificates[0].Raw) {
+	if !bytes.Equal(credentials.Authorities[0], ca.Certificates[0].Raw) {
 		h.t.Error("the credentials lack the authority")
 	}
 	r.credentials = credentials
@@ -251,7 +251,7 @@ func TestTokenIsUsedOnce(t *testing.T) {
 	}
 }
 
-// TestRenew renews certificates that are good, expired, revoked, of another authority, and of
+// TestRenew renews certificates that are good, expired, revoked, of another CA, and of
 // a deleted cluster, and lets others ask for the agent.
 func TestRenew(t *testing.T) {
 	asIs := func(*agentpb.RenewRequest) {}
@@ -265,7 +265,7 @@ func TestRenew(t *testing.T) {
 		"expired":               {func(h *hub) { h.now = h.now.Add(90*24*time.Hour + time.Second) }, asIs, "the agent's certificate expired at "},
 		"revoked at once":       {func(h *hub) { h.now = h.now.Add(time.Second); h.revoke() }, asIs, "was revoked"},
 		"of a deleted cluster":  {(*hub).deleteCluster, asIs, "was revoked"},
-		"of another authority":  {(*hub).replaceAuthority, asIs, "of no authority that this server trusts"},
+		"of another authority":  {(*hub).replaceCA, asIs, "of no authority that this server trusts"},
 		"signed by nobody":      {func(*hub) {}, func(r *agentpb.RenewRequest) { r.Signature = nil }, "the signature of the meshwright agent renewal is not valid"},
 		"for another key":       {func(*hub) {}, func(r *agentpb.RenewRequest) { r.CertificateRequest = newAgent(t).request(t) }, "the signature of the meshwright agent renewal is not valid"},
 		"junk":                  {func(*hub) {}, func(r *agentpb.RenewRequest) { r.Certificate = []byte("junk") }, "the certificate is not valid"},
@@ -276,8 +276,8 @@ func TestRenew(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			h, r := newHub(t), newAgent(t)
-			if refusal := r.join(h, h.token()); refusal != "" {
-				t.Fatal(refusal)
+			if rejection := r.join(h, h.token()); rejection != "" {
+				t.Fatal(rejection)
 			}
 			test.before(h)
 			if got := r.renew(h, test.change); got != test.want && (test.want == "" || !strings.Contains(got, test.want)) {
@@ -298,21 +298,21 @@ func TestRenewalKeepsStart(t *testing.T) {
 	h, r, asIs := newHub(t), newAgent(t), func(*agentpb.RenewRequest) {}
 	h.now = h.now.Add(time.Hour)
 	h.revoke()
-	revoked := h.store.Set().Agent(shop)
+	revoked := h.store.State().Agent(shop)
 	h.now = h.now.Add(time.Minute)
-	if refusal := r.join(h, h.token()); refusal != "" {
-		t.Fatal(refusal)
+	if rejection := r.join(h, h.token()); rejection != "" {
+		t.Fatal(rejection)
 	}
 	for _, record := range []intent.AgentSpec{{}, revoked} {
-		h.apply(h.store.Set().PutAgent(shop, record))
-		if refusal := r.renew(h, asIs); refusal != "" {
-			t.Fatal(refusal)
+		h.apply(h.store.State().PutAgent(shop, record))
+		if rejection := r.renew(h, asIs); rejection != "" {
+			t.Fatal(rejection)
 		}
 	}
 }
 
-// TestRefusalLimit checks that a peer which is refused often has to wait, and that it stops no agent at its address.
-func TestRefusalLimit(t *testing.T) {
+// TestRejectionLimit checks that a peer which is refused often has to wait, and that it stops no agent at its address.
+func TestRejectionLimit(t *testing.T) {
 	h := newHub(t)
 	from := func(host string, port int, token string) string {
 		ctx := peer.NewContext(t.Context(), &peer.Peer{Addr: &net.TCPAddr{IP: net.ParseIP(host), Port: port}})

@@ -24,7 +24,7 @@ func Validate(ctx context.Context, d *diff.Diff, canRead func(intent.Path) bool)
 	if len(units) == 0 {
 		return nil
 	}
-	paths := slices.DeleteFunc(state.ChangedPaths(d.Changes), func(p intent.Path) bool { return p.Kind() == intent.KindRetention })
+	paths := slices.DeleteFunc(state.ChangedPaths(d.Changes), func(p intent.Path) bool { return p.Kind() == intent.KindDrainingRoute })
 	if err := validateAmbientCalls(d.Old, d.New, paths, units, canRead); err != nil {
 		return err
 	}
@@ -96,7 +96,7 @@ func validateDataPlane(d *diff.Diff, unit, cluster *intent.Object, isWritten boo
 func validateConfig(d *diff.Diff, config *resource.Config, unit, cluster *intent.Object, isWritten bool) error {
 	if isWritten {
 		if err := check.ValidateRelease(config.Type, config.Spec, cluster); err != nil {
-			return check.NewRefusal(config, unit, cluster.Path, err)
+			return check.NewRejection(config, unit, cluster.Path, err)
 		}
 	}
 	if unit.Kind() == intent.KindIstioResource {

@@ -30,10 +30,10 @@ func validateWrite(t testing.TB, m *fleettest.MemoryStore, canRead func(intent.P
 // very large object, before Istio's validation spends time on that.
 func TestLargeObjectsAreRefused(t *testing.T) {
 	long := strings.Repeat("x", 900)
-	inbound := fleettest.InboundSpec(0)
-	inbound.JWT = []intent.JWTRule{{Issuer: "a", JWKSURI: "https://a.example/keys"}}
+	service := fleettest.ServiceSpec(0)
+	service.JWT = []intent.JWTRule{{Issuer: "a", JWKSURI: "https://a.example/keys"}}
 	for i := range 31 {
-		inbound.Ports = append(inbound.Ports, intent.ServicePort{Port: 2000 + i, Protocol: "HTTP"})
+		service.Ports = append(service.Ports, intent.ServicePort{Port: 2000 + i, Protocol: "HTTP"})
 	}
 	ap, rule := &intent.AccessPointSpec{Action: intent.Allow, Access: []string{"GET"}}, &intent.RoutingRuleSpec{}
 	for i := range 250 {
@@ -45,7 +45,7 @@ func TestLargeObjectsAreRefused(t *testing.T) {
 	for i := range 32 {
 		rule.Match = append(rule.Match, routing.Match{Path: &routing.StringMatch{Exact: fmt.Sprint("/", i)}})
 	}
-	named := fleettest.InboundSpec(0)
+	named := fleettest.ServiceSpec(0)
 	named.GlobalName = strings.Repeat(strings.Repeat("x", 59)+".", 4) + "com"
 	raw := fleettest.IstioResourceSpec("much", 0)
 	raw.Resource.Spec = fmt.Appendf(nil, `{"hosts":["h.example.com"],"http":[{"route":[{"destination":{"host":"h.example.com"}}],"match":[%s{}]}]}`,
@@ -54,16 +54,16 @@ func TestLargeObjectsAreRefused(t *testing.T) {
 		spec intent.Spec
 		want string
 	}{
-		fleettest.InboundPath(0, 0) + "/clients/c/access-points/much": {ap, "would generate an object of "},
-		fleettest.InboundPath(0, 0) + "/routing-rules/much":           {rule, "would generate a VirtualService with 1056 matches, the limit is 1000"},
-		fleettest.InboundPath(0, 0):                                   {named, "would have proxies ask for a server name of 262 bytes, 255 at most"},
+		fleettest.ServicePath(0, 0) + "/clients/c/access-points/much": {ap, "would generate an object of "},
+		fleettest.ServicePath(0, 0) + "/routing-rules/much":           {rule, "would generate a VirtualService with 1056 matches, the limit is 1000"},
+		fleettest.ServicePath(0, 0):                                   {named, "would have proxies ask for a server name of 262 bytes, 255 at most"},
 		fleettest.IstioResourcePath(0, 0):                             {raw, "would generate a VirtualService with 1001 matches, the limit is 1000"},
 	} {
 		m := fleettest.Fleet(t, 2)
-		m.MustApply(t, fleettest.PutOp(t, fleettest.InboundPath(0, 0), inbound))
+		m.MustApply(t, fleettest.PutOp(t, fleettest.ServicePath(0, 0), service))
 		_, err := validateWrite(t, m, nil, fleettest.PutOp(t, path, c.spec))
-		var refusal *intent.Error
-		if !errors.As(err, &refusal) || refusal.Kind != intent.Invalid || !strings.HasPrefix(refusal.Violations[0].Message, c.want) {
+		var rejection *intent.Error
+		if !errors.As(err, &rejection) || rejection.Kind != intent.Invalid || !strings.HasPrefix(rejection.Violations[0].Message, c.want) {
 			t.Errorf("%s: %v, want it refused because it %s", path, err, c.want)
 		}
 	}
@@ -108,8 +108,8 @@ func TestFieldsUnknownToRelease(t *testing.T) {
 					continue
 				}
 				want := fmt.Sprintf("%s%s needs Istio 1.%d or later, and the cluster runs %s", test.kind, test.field, test.since, release)
-				var refusal *intent.Error
-				if !errors.As(err, &refusal) || refusal.Violations[0].Field != "/spec/resource/spec" || !strings.HasPrefix(refusal.Violations[0].Message, want) {
+				var rejection *intent.Error
+				if !errors.As(err, &rejection) || rejection.Violations[0].Field != "/spec/resource/spec" || !strings.HasPrefix(rejection.Violations[0].Message, want) {
 					t.Errorf("release %q: %v, want %s", release, err, want)
 				}
 			}

@@ -27,24 +27,24 @@ func TestCallsThatNeedSidecars(t *testing.T) {
 		external = "outbound intent p/ca/v1/g0/tg/bank on cluster edge/c1: ambient mode does not support tls or egressGateway for an external service, " +
 			"so app client needs sidecars: set its dataPlane to sidecar, or remove these fields and let the app open TLS itself"
 	)
-	inbound := fleettest.InboundPath(0, 0)
+	service := fleettest.ServicePath(0, 0)
 	group := func(server, client intent.DataPlane, serverClusters ...int) intent.Op {
 		return fleettest.PutOp(t, fleettest.GroupPath(0), &intent.GroupSpec{Namespace: "shop", Placements: []intent.Placement{
 			{App: "server", DataPlane: server, Clusters: fleettest.ClusterRefs(serverClusters...)},
 			{App: "client", DataPlane: client, Selector: &intent.Selector{MatchLabels: map[string]string{"index": "1"}}},
 		}})
 	}
-	outbound := func(spec intent.OutboundSpec) intent.Op {
+	externalService := func(spec intent.ExternalServiceSpec) intent.Op {
 		spec.App, spec.ExternalServiceName, spec.Port, spec.Protocol = "client", "bank.example.com", 80, "HTTP"
-		return fleettest.PutOp(t, inbound.Parent()+"/outbound-intents/bank", &spec)
+		return fleettest.PutOp(t, service.Parent()+"/outbound-intents/bank", &spec)
 	}
 	ambientCluster := func(i int) intent.Op {
 		return fleettest.PutOp(t, fleettest.ClusterPath(i), &intent.ClusterSpec{DataPlane: intent.Ambient}, "index", "1")
 	}
 	local := group(intent.Ambient, intent.Ambient, 0, 1)
-	withTLS := outbound(intent.OutboundSpec{TLS: &intent.OutboundTLS{Mode: intent.TLSSimple}})
-	addClient, removeClient := fleettest.PutOp(t, inbound+"/clients/c", fleettest.ClientSpec()), fleettest.RemoveOp(inbound+"/clients/c")
-	fleetWide := fleettest.InboundSpec(0)
+	withTLS := externalService(intent.ExternalServiceSpec{TLS: &intent.ExternalServiceTLS{Mode: intent.TLSSimple}})
+	addClient, removeClient := fleettest.PutOp(t, service+"/clients/c", fleettest.ClientSpec()), fleettest.RemoveOp(service+"/clients/c")
+	fleetWide := fleettest.ServiceSpec(0)
 	fleetWide.Scope = intent.ScopeFleet
 
 	for name, test := range map[string]struct {
@@ -58,17 +58,17 @@ func TestCallsThatNeedSidecars(t *testing.T) {
 		"a new client":                  {[]intent.Op{removeClient, ambientCluster(1)}, addClient, remote},
 		"the service leaves a cluster":  {[]intent.Op{local}, group(intent.Ambient, intent.Ambient, 0), remote},
 		"TLS origination":               {[]intent.Op{local}, withTLS, external},
-		"an egress gateway":             {[]intent.Op{local}, outbound(intent.OutboundSpec{EgressGateway: true}), external},
+		"an egress gateway":             {[]intent.Op{local}, externalService(intent.ExternalServiceSpec{EgressGateway: true}), external},
 		"an app with TLS turns ambient": {[]intent.Op{withTLS}, local, external},
 
 		"a mixed service":                {nil, group(intent.Mixed, "", 0), ""},
 		"calls within each cluster":      {nil, local, ""},
-		"local calls with a wide scope":  {[]intent.Op{local}, fleettest.PutOp(t, inbound, fleetWide), ""},
-		"a plain external service":       {[]intent.Op{local}, outbound(intent.OutboundSpec{}), ""},
+		"local calls with a wide scope":  {[]intent.Op{local}, fleettest.PutOp(t, service, fleetWide), ""},
+		"a plain external service":       {[]intent.Op{local}, externalService(intent.ExternalServiceSpec{}), ""},
 		"sidecars on an ambient cluster": {[]intent.Op{group("", intent.Sidecar, 0), ambientCluster(1)}, withTLS, ""},
 		"a changed cluster":              {[]intent.Op{withTLS}, ambientCluster(1), ""},
 		"a new cluster":                  {[]intent.Op{group("", "", 0), withTLS}, ambientCluster(2), ""},
-		"a later write of the service":   {[]intent.Op{ambientCluster(1)}, fleettest.PutOp(t, inbound, fleetWide), ""},
+		"a later write of the service":   {[]intent.Op{ambientCluster(1)}, fleettest.PutOp(t, service, fleetWide), ""},
 		"a later revocation":             {[]intent.Op{ambientCluster(1)}, removeClient, ""},
 	} {
 		t.Run(name, func(t *testing.T) {

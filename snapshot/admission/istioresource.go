@@ -16,8 +16,8 @@ import (
 // istiod does not take its kind, its spec does not decode as that kind, or Istio's own
 // validation refuses it. The error is an [intent.Error] of kind Invalid whose violations
 // point into the intent.
-func validateIstioResource(set *state.Set, unit *intent.Object) error {
-	_, violation := decodeValid(plan.IstioResource(set, unit))
+func validateIstioResource(st *state.State, unit *intent.Object) error {
+	_, violation := decodeValid(plan.IstioResource(st, unit))
 	if violation == nil {
 		return nil
 	}

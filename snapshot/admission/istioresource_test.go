@@ -17,13 +17,13 @@ func TestValidateIstioResource(t *testing.T) {
 		group = "/v2/projects/p/composite-apps/a/v1/deployment-intent-groups/g"
 		tg    = group + "/traffic-group-intents/tg"
 	)
-	set := state.NewSet()
-	set = fleettest.PutJSON(t, set, 0, "/v2/cluster-providers/edge/clusters/one", []byte(`{"spec":{}}`))
-	set = fleettest.PutJSON(t, set, 1, group, []byte(`{"spec":{"namespace":"shop"}}`))
-	set = fleettest.PutJSON(t, set, 2, tg, []byte(`{"spec":{}}`))
+	st := state.New()
+	st = fleettest.PutJSON(t, st, 0, "/v2/cluster-providers/edge/clusters/one", []byte(`{"spec":{}}`))
+	st = fleettest.PutJSON(t, st, 1, group, []byte(`{"spec":{"namespace":"shop"}}`))
+	st = fleettest.PutJSON(t, st, 2, tg, []byte(`{"spec":{}}`))
 	resource := func(text string) *intent.Object {
 		body := `{"spec":{"clusters":{"clusters":[{"clusterProvider":"edge","cluster":"one"}]},"resource":` + text + `}}`
-		return fleettest.PutJSON(t, set, 3, tg+"/istio-resources/r", []byte(body)).Get(tg + "/istio-resources/r")
+		return fleettest.PutJSON(t, st, 3, tg+"/istio-resources/r", []byte(body)).Get(tg + "/istio-resources/r")
 	}
 	for _, test := range []struct {
 		name, resource, field, message string
@@ -43,18 +43,18 @@ func TestValidateIstioResource(t *testing.T) {
 		{"a generated object's name", `{"apiVersion":"networking.istio.io/v1","kind":"ServiceEntry","metadata":{"name":"mw-p-g"},"spec":{"hosts":["a.example.com"]}}`, "/spec/resource/metadata/name", "kept for generated objects"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			err := validateIstioResource(set, resource(test.resource))
+			err := validateIstioResource(st, resource(test.resource))
 			if test.field == "" {
 				if err != nil {
 					t.Fatal(err)
 				}
 				return
 			}
-			var refusal *intent.Error
-			if !errors.As(err, &refusal) || refusal.Kind != intent.Invalid || len(refusal.Violations) != 1 {
+			var rejection *intent.Error
+			if !errors.As(err, &rejection) || rejection.Kind != intent.Invalid || len(rejection.Violations) != 1 {
 				t.Fatalf("error is %v, want one violation", err)
 			}
-			v := refusal.Violations[0]
+			v := rejection.Violations[0]
 			if v.Field != test.field || !strings.Contains(v.Message, test.message) || strings.ContainsAny(v.Message, "\n\u00a0") {
 				t.Errorf("violation is %+v, want %s: %s", v, test.field, test.message)
 			}

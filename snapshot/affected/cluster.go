@@ -10,16 +10,16 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// Clusters lists the clusters that changes between two Sets concern, even if only
+// Clusters lists the clusters that changes between two States concern, even if only
 // the metadata of an intent changes, in path order.
-func Clusters(old, next *state.Set, changes []state.Change) []intent.Path {
+func Clusters(old, next *state.State, changes []state.Change) []intent.Path {
 	units, touched := Units(old, next, changes)
 	for _, c := range changes {
 		units = append(units, c.Path)
 	}
 	for _, unit := range sorted.Unique(units) {
-		for _, set := range []*state.Set{old, next} {
-			for _, cluster := range plan.ClustersOf(set, unit) {
+		for _, st := range []*state.State{old, next} {
+			for _, cluster := range plan.ClustersOf(st, unit) {
 				touched[cluster] = true
 			}
 		}
@@ -28,20 +28,20 @@ func Clusters(old, next *state.Set, changes []state.Change) []intent.Path {
 }
 
 // A ClusterLister lists clusters of a unit, in path order.
-type ClusterLister func(set *state.Set, unit *intent.Object) []intent.Path
+type ClusterLister func(st *state.State, unit *intent.Object) []intent.Path
 
 // ChangedClusters returns the result of [Units], and a lister of the [plan.UnitClusters] on which one of these
-// units may differ between the two Sets. A unit that is affected only by the records of clusters differs on
+// units may differ between the two States. A unit that is affected only by the records of clusters differs on
 // these, and on the clusters that call them or are called by them.
-func ChangedClusters(old, next *state.Set, changes []state.Change) (units []intent.Path, touched map[intent.Path]bool, clustersOf ClusterLister) {
+func ChangedClusters(old, next *state.State, changes []state.Change) (units []intent.Path, touched map[intent.Path]bool, clustersOf ClusterLister) {
 	units, touched = Units(old, next, changes)
 	everywhere := slices.Clone(units) // callers may sort the units anew
 	if len(touched) > 0 {
 		everywhere, _ = Units(old, next, slices.DeleteFunc(slices.Clone(changes), func(c state.Change) bool { return c.Path.Kind() == intent.KindCluster }))
 	}
-	p := &peerFinder{sets: []*state.Set{old, next}, touched: slices.Sorted(maps.Keys(touched)), units: slices.Clone(units)}
-	p.patterns = inboundsWithChangedPatterns(old, next, changes)
-	return units, touched, func(set *state.Set, unit *intent.Object) []intent.Path {
+	p := &peerFinder{states: []*state.State{old, next}, touched: slices.Sorted(maps.Keys(touched)), units: slices.Clone(units)}
+	p.patterns = servicesWithChangedPatterns(old, next, changes)
+	return units, touched, func(st *state.State, unit *intent.Object) []intent.Path {
 		_, isEverywhere := slices.BinarySearch(everywhere, unit.Path)
 		if path := unit.Path; path.Kind() == intent.KindIstioResource {
 			isEverywhere = old.Get(path) != next.Get(path) || old.Get(path.Group()) != next.Get(path.Group())
@@ -49,19 +49,19 @@ func ChangedClusters(old, next *state.Set, changes []state.Change) (units []inte
 		}
 		if !isEverywhere {
 			if peers, areKnown := p.peersOf(unit); areKnown {
-				return concerned(set, unit, state.UniteClusters(p.touched, peers))
+				return concerned(st, unit, state.UniteClusters(p.touched, peers))
 			}
 		}
-		return plan.UnitClusters(set, unit)
+		return plan.UnitClusters(st, unit)
 	}
 }
 
 // concerned returns those of some clusters that are among the [plan.UnitClusters].
-func concerned(set *state.Set, unit *intent.Object, clusters []intent.Path) []intent.Path {
+func concerned(st *state.State, unit *intent.Object, clusters []intent.Path) []intent.Path {
 	if len(clusters) <= fewClusters {
-		return slices.DeleteFunc(slices.Clone(clusters), func(cluster intent.Path) bool { return !plan.Concerns(set, unit, set.Get(cluster)) })
+		return slices.DeleteFunc(slices.Clone(clusters), func(cluster intent.Path) bool { return !plan.Concerns(st, unit, st.Get(cluster)) })
 	}
-	all := plan.UnitClusters(set, unit)
+	all := plan.UnitClusters(st, unit)
 	return slices.DeleteFunc(slices.Clone(clusters), func(cluster intent.Path) bool {
 		_, isConcerned := slices.BinarySearch(all, cluster)
 		return !isConcerned

@@ -10,48 +10,48 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// addIngressNeighbors adds the inbounds that share a server of the ingress gateways with an affected
+// addIngressNeighbors adds the services that share a server of the ingress gateways with an affected
 // one. Those of its host depend on its routes. Those with its certificate may be thousands,
 // and depend only on its host and clusters.
-func (f *finder) addIngressNeighbors(old, next *state.Set) {
-	listed := map[*state.Set]map[intent.Path]bool{old: {}, next: {}} // the inbounds of the certificates that are done
+func (f *finder) addIngressNeighbors(old, next *state.State) {
+	listed := map[*state.State]map[intent.Path]bool{old: {}, next: {}} // the services of the certificates that are done
 	for _, unit := range slices.Collect(maps.Keys(f.units)) {
-		if unit.Kind() != intent.KindInbound {
+		if unit.Kind() != intent.KindService {
 			continue
 		}
 		isChanged := !reflect.DeepEqual(serverUseOf(old, unit), serverUseOf(next, unit))
-		for _, set := range []*state.Set{old, next} {
-			o := set.Get(unit)
+		for _, st := range []*state.State{old, next} {
+			o := st.Get(unit)
 			if o == nil {
 				continue
 			}
-			for _, other := range set.InboundsOfHost(o) {
+			for _, other := range st.ServicesOfHost(o) {
 				f.add(other.Path)
 			}
-			if isChanged && !listed[set][unit] {
-				for other := range set.InboundsWithCertificateOf(o) {
+			if isChanged && !listed[st][unit] {
+				for other := range st.ServicesWithCertificateOf(o) {
 					f.add(other.Path)
-					listed[set][other.Path] = true
+					listed[st][other.Path] = true
 				}
 			}
 		}
 	}
 }
 
-// addWildcardInbounds adds the inbounds with a wildcard name in a project that is created or deleted. Such
+// addWildcardServices adds the services with a wildcard name in a project that is created or deleted. Such
 // a name conflicts with the names of other projects only while its own project has grants.
-func (f *finder) addWildcardInbounds(set *state.Set, project state.Change) {
+func (f *finder) addWildcardServices(st *state.State, project state.Change) {
 	if project.Effect() == intent.Replaced {
 		return
 	}
-	for in := range set.List(intent.KindInbound, project.Path) {
-		if strings.HasPrefix(set.ExternalHost(in), "*") {
+	for in := range st.List(intent.KindService, project.Path) {
+		if strings.HasPrefix(st.ExternalHost(in), "*") {
 			f.add(in.Path)
 		}
 	}
 }
 
-// A serverUse has the facts about an inbound on which others with its certificate depend.
+// A serverUse has the facts about a service on which others with its certificate depend.
 type serverUse struct {
 	host         string
 	certificates *intent.Certificates
@@ -59,15 +59,15 @@ type serverUse struct {
 	conflicts    []state.Conflict
 }
 
-// serverUseOf returns the zero value unless gateways serve HTTPS for an inbound.
-func serverUseOf(set *state.Set, inbound intent.Path) serverUse {
-	o := set.Get(inbound)
+// serverUseOf returns the zero value unless gateways serve HTTPS for a service.
+func serverUseOf(st *state.State, service intent.Path) serverUse {
+	o := st.Get(service)
 	if o == nil {
 		return serverUse{}
 	}
-	spec := o.Spec.(*intent.InboundSpec)
+	spec := o.Spec.(*intent.ServiceSpec)
 	if e := spec.HTTPExposure(); e == nil || !e.IsTerminated() {
 		return serverUse{}
 	}
-	return serverUse{set.ExternalHost(o), spec.Certificates(), set.ServerClusters(o), set.Conflicts(o)}
+	return serverUse{st.ExternalHost(o), spec.Certificates(), st.ServerClusters(o), st.Conflicts(o)}
 }

@@ -12,8 +12,8 @@ import (
 
 // addGroupsInSameNamespace adds the groups that have the same namespace as an affected
 // one, if its Namespace or Sidecar belongs to them before or after the change.
-func (f *finder) addGroupsInSameNamespace(old, next *state.Set, group intent.Path) {
-	for _, at := range []*state.Set{old, next} {
+func (f *finder) addGroupsInSameNamespace(old, next *state.State, group intent.Path) {
+	for _, at := range []*state.State{old, next} {
 		o := at.Get(group)
 		if o == nil {
 			continue
@@ -48,8 +48,8 @@ func (f *finder) addGroupsInSameNamespace(old, next *state.Set, group intent.Pat
 const fewClusters = 16
 
 // sharesNamespace reports whether another group has a namespace, too.
-func sharesNamespace(set *state.Set, namespace string, group intent.Path) bool {
-	for other := range set.GroupsWithNamespace(namespace) {
+func sharesNamespace(st *state.State, namespace string, group intent.Path) bool {
+	for other := range st.GroupsWithNamespace(namespace) {
 		if other.Path != group {
 			return true
 		}
@@ -58,17 +58,17 @@ func sharesNamespace(set *state.Set, namespace string, group intent.Path) bool {
 }
 
 // addSidecarGroupsOn adds the groups to which a namespace's Sidecars on some clusters may belong.
-func (f *finder) addSidecarGroupsOn(set *state.Set, namespace string, clusters []intent.Path) {
+func (f *finder) addSidecarGroupsOn(st *state.State, namespace string, clusters []intent.Path) {
 	if len(clusters) <= fewClusters {
 		for _, cluster := range clusters {
-			if g := set.SidecarScopeGroup(namespace, cluster); g != nil {
+			if g := st.SidecarScopeGroup(namespace, cluster); g != nil {
 				f.units[g.Path] = true
 			}
 		}
 		return
 	}
-	for g := range set.SidecarScopeGroups(namespace) {
-		if !f.units[g.Path] && state.HaveCommonCluster(clusters, plan.GroupClusters(set, g)) {
+	for g := range st.SidecarScopeGroups(namespace) {
+		if !f.units[g.Path] && state.HaveCommonCluster(clusters, plan.GroupClusters(st, g)) {
 			f.units[g.Path] = true
 		}
 	}
@@ -76,34 +76,34 @@ func (f *finder) addSidecarGroupsOn(set *state.Set, namespace string, clusters [
 
 // addSidecarGroups adds the groups whose Sidecars have hosts of an affected unit. Groups whose
 // own change affects a Sidecar are found by [finder.addGroupsInSameNamespace].
-func (f *finder) addSidecarGroups(sets ...*state.Set) {
+func (f *finder) addSidecarGroups(states ...*state.State) {
 	for _, unit := range slices.Collect(maps.Keys(f.units)) {
-		for _, set := range sets {
-			if o := set.Get(unit); o != nil {
-				f.addSidecarGroupsFor(set, o)
+		for _, st := range states {
+			if o := st.Get(unit); o != nil {
+				f.addSidecarGroupsFor(st, o)
 			}
 		}
 	}
 }
 
-func (f *finder) addSidecarGroupsFor(set *state.Set, unit *intent.Object) {
+func (f *finder) addSidecarGroupsFor(st *state.State, unit *intent.Object) {
 	add := func(namespace string, clusters func() []intent.Path) {
-		if set.HasSidecarScope(namespace) { // saves the list of clusters, because most namespaces have no Sidecar
-			f.addSidecarGroupsOn(set, namespace, clusters())
+		if st.HasSidecarScope(namespace) { // saves the list of clusters, because most namespaces have no Sidecar
+			f.addSidecarGroupsOn(st, namespace, clusters())
 		}
 	}
 	switch spec := unit.Spec.(type) {
-	case *intent.InboundSpec:
-		for client := range set.List(intent.KindClient, unit.Path) {
-			for _, namespace := range set.ClientNamespaces(client) {
-				add(namespace, func() []intent.Path { return set.ClientClusters(client) })
+	case *intent.ServiceSpec:
+		for client := range st.List(intent.KindClient, unit.Path) {
+			for _, namespace := range st.ClientNamespaces(client) {
+				add(namespace, func() []intent.Path { return st.ClientClusters(client) })
 			}
 		}
-	case *intent.OutboundSpec:
-		add(set.Namespace(unit.Path), func() []intent.Path { return plan.UnitClusters(set, unit) })
+	case *intent.ExternalServiceSpec:
+		add(st.Namespace(unit.Path), func() []intent.Path { return plan.UnitClusters(st, unit) })
 	case *intent.IstioResourceSpec:
 		if t := resource.Types[resource.ServiceEntry]; spec.Resource.Group() == t.Group && spec.Resource.Kind == t.Kind {
-			add(set.ResourceNamespace(unit), func() []intent.Path { return plan.UnitClusters(set, unit) })
+			add(st.ResourceNamespace(unit), func() []intent.Path { return plan.UnitClusters(st, unit) })
 		}
 	}
 }

@@ -8,8 +8,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// Parts returns a function that says which parts of one of the [Units] may differ between two Sets.
-func Parts(old, next *state.Set, changes []state.Change) func(unit intent.Path) plan.Parts {
+// Parts returns a function that says which parts of one of the [Units] may differ between two States.
+func Parts(old, next *state.State, changes []state.Change) func(unit intent.Path) plan.Parts {
 	routing := slices.DeleteFunc(slices.Clone(changes), func(c state.Change) bool {
 		return !affectsRouting(old, c.Path) && !affectsRouting(next, c.Path)
 	})
@@ -19,7 +19,7 @@ func Parts(old, next *state.Set, changes []state.Change) func(unit intent.Path) 
 
 	rerouted, _ := Units(old, next, routing)
 	return func(unit intent.Path) plan.Parts {
-		if _, isRerouted := slices.BinarySearch(rerouted, unit); isRerouted || unit.Kind() != intent.KindInbound {
+		if _, isRerouted := slices.BinarySearch(rerouted, unit); isRerouted || unit.Kind() != intent.KindService {
 			return plan.AllParts
 		}
 		return plan.AccessPart
@@ -28,10 +28,10 @@ func Parts(old, next *state.Set, changes []state.Change) func(unit intent.Path) 
 
 // affectsRouting reports whether the [plan.RoutingPart] of a service may depend on an intent. Only the pods
 // enforce access points, unless there is a waypoint, or an ingress gateway that filters by a client's CIDRs.
-func affectsRouting(set *state.Set, path intent.Path) bool {
-	if path.Kind() != intent.KindAccessPoint || set.MayUseAmbient() {
+func affectsRouting(st *state.State, path intent.Path) bool {
+	if path.Kind() != intent.KindAccessPoint || st.MayUseAmbient() {
 		return true
 	}
-	client := set.Get(path.Parent())
+	client := st.Get(path.Parent())
 	return client == nil || len(client.Spec.(*intent.ClientSpec).CIDRs) > 0
 }

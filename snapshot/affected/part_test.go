@@ -10,7 +10,7 @@ import (
 )
 
 func TestPartsAfterWriteOfAccessPoint(t *testing.T) {
-	service := fleettest.InboundPath(0, 0)
+	service := fleettest.ServicePath(0, 0)
 	client, ambient := fleettest.ClientSpec(), fleettest.GroupSpec("shop", 0, 0)
 	client.CIDRs, ambient.DataPlane = []string{"192.0.2.0/24"}, intent.Ambient
 	addCIDRs := []intent.Op{fleettest.PutOp(t, service+"/clients/c", client)}

@@ -9,9 +9,9 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// inboundsWithChangedPatterns lists the inbounds whose patterns of trust domains differ because a cluster
+// servicesWithChangedPatterns lists the services whose patterns of trust domains differ because a cluster
 // has changed. That cluster may have nothing to do with them: a pattern excludes each one that it matches.
-func inboundsWithChangedPatterns(old, next *state.Set, changes []state.Change) (inbounds []intent.Path) {
+func servicesWithChangedPatterns(old, next *state.State, changes []state.Change) (services []intent.Path) {
 	mayMatch := func(cluster *intent.Object) bool {
 		if cluster == nil || cluster.Kind() != intent.KindCluster {
 			return false
@@ -23,10 +23,10 @@ func inboundsWithChangedPatterns(old, next *state.Set, changes []state.Change) (
 		return nil
 	}
 	for client := range next.ClientsPlacedByLabel() {
-		was := old.Get(client.Path) // The inbound of a new client is affected anyway.
+		was := old.Get(client.Path) // The service of a new client is affected anyway.
 		if was != nil && !reflect.DeepEqual(plan.ClientDomains(old, was).Patterns, plan.ClientDomains(next, client).Patterns) {
-			inbounds = append(inbounds, client.Path.Inbound())
+			services = append(services, client.Path.Service())
 		}
 	}
-	return inbounds
+	return services
 }

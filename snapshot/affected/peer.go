@@ -11,67 +11,67 @@ import (
 
 // A peerFinder finds the peers of changed clusters: the other clusters whose objects depend on their records.
 type peerFinder struct {
-	sets     []*state.Set  // before and after the change
-	touched  []intent.Path // in path order
-	units    []intent.Path // that are affected
-	patterns []intent.Path // the inbounds whose patterns of trust domains change
+	states   []*state.State // before and after the change
+	touched  []intent.Path  // in path order
+	units    []intent.Path  // that are affected
+	patterns []intent.Path  // the services whose patterns of trust domains change
 
-	ofInbounds      sync.Map // a function for each inbound, which finds its peers once
+	ofServices      sync.Map // a function for each service, which finds its peers once
 	findCallers     sync.Once
-	callers         []intent.Path // of the affected inbounds, on the changed clusters
+	callers         []intent.Path // of the affected services, on the changed clusters
 	areCallersKnown bool
 }
 
 // peersOf returns the peers for a unit, in path order. It is false if they may be all of the unit's clusters.
-// The result is the same for both Sets, or a cluster would seem to gain or lose the unit.
+// The result is the same for both States, or a cluster would seem to gain or lose the unit.
 func (p *peerFinder) peersOf(unit *intent.Object) (peers []intent.Path, areKnown bool) {
 	switch spec := unit.Spec.(type) {
-	case *intent.InboundSpec:
-		find, _ := p.ofInbounds.LoadOrStore(unit.Path, sync.OnceValues(func() ([]intent.Path, bool) { return p.peersOfInbounds(false, unit.Path) }))
+	case *intent.ServiceSpec:
+		find, _ := p.ofServices.LoadOrStore(unit.Path, sync.OnceValues(func() ([]intent.Path, bool) { return p.peersOfServices(false, unit.Path) }))
 		return find.(func() ([]intent.Path, bool))()
-	case *intent.RetentionSpec: // it has few clusters
+	case *intent.DrainingRouteSpec: // it has few clusters
 		return nil, false
 	case *intent.GroupSpec:
 		// A Sidecar has the hosts of the services that its callers reach.
-		if p.sets[0].HasSidecarScope(spec.Namespace) || p.sets[1].HasSidecarScope(spec.Namespace) {
-			p.findCallers.Do(func() { p.callers, p.areCallersKnown = p.peersOfInbounds(true, p.units...) })
+		if p.states[0].HasSidecarScope(spec.Namespace) || p.states[1].HasSidecarScope(spec.Namespace) {
+			p.findCallers.Do(func() { p.callers, p.areCallersKnown = p.peersOfServices(true, p.units...) })
 			return p.callers, p.areCallersKnown
 		}
 	}
 	return nil, true
 }
 
-// peersOfInbounds is like peersOf, for the inbounds among some units. It can leave out the servers.
-func (p *peerFinder) peersOfInbounds(wantsCallersOnly bool, units ...intent.Path) (peers []intent.Path, areKnown bool) {
+// peersOfServices is like peersOf, for the services among some units. It can leave out the servers.
+func (p *peerFinder) peersOfServices(wantsCallersOnly bool, units ...intent.Path) (peers []intent.Path, areKnown bool) {
 	found := peerLists{}
 	for _, unit := range units {
-		for _, set := range p.sets {
-			inbound := set.Get(unit)
-			if inbound == nil || inbound.Kind() != intent.KindInbound {
+		for _, st := range p.states {
+			service := st.Get(unit)
+			if service == nil || service.Kind() != intent.KindService {
 				continue
 			}
-			related, isComplete := plan.RelatedInbounds(set, inbound)
+			related, isComplete := plan.RelatedServices(st, service)
 			if !isComplete || slices.ContainsFunc(related, p.changesEverywhere) {
 				return nil, false
 			}
 			for _, in := range related {
-				p.addPeers(found, set, in, wantsCallersOnly)
+				p.addPeers(found, st, in, wantsCallersOnly)
 			}
 		}
 	}
 	return found.union(), true
 }
 
-// changesEverywhere reports whether a pattern of an inbound changes, whether its app or that of a client gets its
+// changesEverywhere reports whether a pattern of a service changes, whether its app or that of a client gets its
 // first cluster or loses its last, or whether it comes to a cluster that a split names or leaves it. All clusters
 // report an app that runs nowhere, and all callers a share without an instance, in their scope or not.
-func (p *peerFinder) changesEverywhere(inbound *intent.Object) bool {
-	old, next := p.sets[0], p.sets[1]
-	before, after := old.ServerClusters(inbound), next.ServerClusters(inbound)
-	if slices.Contains(p.patterns, inbound.Path) || (len(before) == 0) != (len(after) == 0) {
+func (p *peerFinder) changesEverywhere(service *intent.Object) bool {
+	old, next := p.states[0], p.states[1]
+	before, after := old.ServerClusters(service), next.ServerClusters(service)
+	if slices.Contains(p.patterns, service.Path) || (len(before) == 0) != (len(after) == 0) {
 		return true
 	}
-	for rule := range next.List(intent.KindRoutingRule, inbound.Path) {
+	for rule := range next.List(intent.KindRoutingRule, service.Path) {
 		for _, split := range rule.Spec.(*intent.RoutingRuleSpec).Split {
 			_, ran := slices.BinarySearch(before, intent.ParseClusterName(split.Cluster))
 			if _, runs := slices.BinarySearch(after, intent.ParseClusterName(split.Cluster)); ran != runs {
@@ -79,7 +79,7 @@ func (p *peerFinder) changesEverywhere(inbound *intent.Object) bool {
 			}
 		}
 	}
-	for client := range next.List(intent.KindClient, inbound.Path) {
+	for client := range next.List(intent.KindClient, service.Path) {
 		if (len(old.ClientClusters(client)) == 0) != (len(next.ClientClusters(client)) == 0) {
 			return true
 		}
@@ -87,29 +87,29 @@ func (p *peerFinder) changesEverywhere(inbound *intent.Object) bool {
 	return false
 }
 
-// addPeers adds the clusters that call an inbound on a changed cluster, and those that it calls.
-func (p *peerFinder) addPeers(found peerLists, set *state.Set, inbound *intent.Object, wantsCallersOnly bool) {
-	reach, hasZone := set.Reach(inbound), false
-	clients := slices.Collect(set.List(intent.KindClient, inbound.Path))
-	for _, o := range set.Retentions(inbound) {
-		if r := o.Spec.(*intent.RetentionSpec); !wantsCallersOnly && state.HaveCommonCluster(r.Callers, p.touched) {
+// addPeers adds the clusters that call a service on a changed cluster, and those that it calls.
+func (p *peerFinder) addPeers(found peerLists, st *state.State, service *intent.Object, wantsCallersOnly bool) {
+	visibility, hasZone := st.Visibility(service), false
+	clients := slices.Collect(st.List(intent.KindClient, service.Path))
+	for _, o := range st.DrainingRoutes(service) {
+		if r := o.Spec.(*intent.DrainingRouteSpec); !wantsCallersOnly && state.HaveCommonCluster(r.Callers, p.touched) {
 			found.add(r.Servers)
 		}
 	}
 	for _, cluster := range p.touched {
 		for _, client := range clients {
-			found.add(reach.CallersOf(client, cluster))
+			found.add(visibility.CallersOf(client, cluster))
 		}
-		record := set.Get(cluster)
-		if wantsCallersOnly || !plan.Concerns(set, inbound, record) {
+		record := st.Get(cluster)
+		if wantsCallersOnly || !plan.Concerns(st, service, record) {
 			continue
 		}
-		found.add(reach.ServersFor(cluster))
+		found.add(visibility.ServersFor(cluster))
 		hasZone = hasZone || record.Spec.(*intent.ClusterSpec).DNS != nil
 	}
-	if host := set.ExternalHost(inbound); host != "" && hasZone {
-		for other := range set.InboundsWithExternalHost(host) {
-			found.add(set.ServerClusters(other)) // they may publish the name in the same zone
+	if host := st.ExternalHost(service); host != "" && hasZone {
+		for other := range st.ServicesWithExternalHost(host) {
+			found.add(st.ServerClusters(other)) // they may publish the name in the same zone
 		}
 	}
 }

@@ -12,28 +12,28 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// Units lists the units that changes between two Sets affect, in path order, and
+// Units lists the units that changes between two States affect, in path order, and
 // the clusters that were added, removed or changed.
-func Units(old, next *state.Set, changes []state.Change) (units []intent.Path, touched map[intent.Path]bool) {
+func Units(old, next *state.State, changes []state.Change) (units []intent.Path, touched map[intent.Path]bool) {
 	f := newFinder(old, next, changes)
 	for cluster := range f.clusters {
 		f.add(plan.ClusterUnits(old, cluster)...)
 		f.add(plan.ClusterUnits(next, cluster)...)
 	}
-	if len(f.clusters) > 0 { // An inbound's policies have the clients of all inbounds of its pods, in any cluster.
+	if len(f.clusters) > 0 { // A service's policies have the clients of all services of its pods, in any cluster.
 		f.addConflictingUnits(old, next)
 		f.addRelatedUnits(old, next)
 		f.addSidecarGroups(old, next)
 	}
-	f.addMirroringInbounds(old, next)
+	f.addMirroringServices(old, next)
 	f.addIngressNeighbors(old, next)
 	f.addWaypointGroups(old, next)
-	f.addClaimingResults(old, next)
-	f.addRetentions(old, next)
+	f.addCompetingResults(old, next)
+	f.addDrainingRoutes(old, next)
 	return slices.Sorted(maps.Keys(f.units)), f.touched
 }
 
-// ChangesOf returns the changes of all transactions. Some may be newer than the Set
+// ChangesOf returns the changes of all transactions. Some may be newer than the State
 // that is built, which only means that their units are generated twice.
 func ChangesOf(transactions []state.Transaction) []state.Change {
 	var out []state.Change
@@ -53,9 +53,9 @@ type finder struct {
 	owned map[string]map[intent.Path]bool // the clusters on which the owners of a namespace were compared
 }
 
-// newFinder finds the units that changes between two Sets affect directly. Placements can change without
+// newFinder finds the units that changes between two States affect directly. Placements can change without
 // their group: by the labels of a cluster, or by another group's apps.
-func newFinder(old, next *state.Set, changes []state.Change) finder {
+func newFinder(old, next *state.State, changes []state.Change) finder {
 	f := finder{units: map[intent.Path]bool{}, groups: map[intent.Path]bool{}, clusters: map[intent.Path]bool{}, touched: map[intent.Path]bool{}}
 	f.owned = map[string]map[intent.Path]bool{}
 	var labels []map[string]string
@@ -69,16 +69,16 @@ func newFinder(old, next *state.Set, changes []state.Change) finder {
 			} else {
 				f.addEditedGroup(old, next, c.Path)
 			}
-		case intent.KindOutbound, intent.KindIstioResource, intent.KindGeneratorResult, intent.KindRetention:
+		case intent.KindExternalService, intent.KindIstioResource, intent.KindGeneratorResult, intent.KindDrainingRoute:
 			f.units[c.Path] = true
 		case intent.KindProject:
-			f.addWildcardInbounds(next, c)
+			f.addWildcardServices(next, c)
 		case intent.KindGenerator:
 			f.addGenerator(next, c)
 		case intent.KindKeySet:
-			f.add(slices.Collect(next.InboundsWithKeySet(cmp.Or(c.New, c.Old).Spec.(*intent.KeySetSpec).URI))...)
+			f.add(slices.Collect(next.ServicesWithKeySet(cmp.Or(c.New, c.Old).Spec.(*intent.KeySetSpec).URI))...)
 		default:
-			if in := c.Path.Inbound(); in != "" {
+			if in := c.Path.Service(); in != "" {
 				f.units[in] = true
 			}
 		}
@@ -87,13 +87,13 @@ func newFinder(old, next *state.Set, changes []state.Change) finder {
 		f.addChoosers(old.SelectingByLabel(labels...))
 		f.addChoosers(next.SelectingByLabel(labels...))
 	}
-	f.add(inboundsWithChangedPatterns(old, next, changes)...)
+	f.add(servicesWithChangedPatterns(old, next, changes)...)
 	for group := range f.groups {
 		f.addGroup(old, next, group)
 	}
 	f.addConflictingUnits(old, next)
-	f.addRoutedInbounds(old, next)
-	f.addRetainedInbounds(old, next)
+	f.addRoutedServices(old, next)
+	f.addRetainedServices(old, next)
 	f.addRelatedUnits(old, next)
 	f.addSidecarGroups(old, next)
 	return f
@@ -109,7 +109,7 @@ func (f *finder) add(units ...intent.Path) {
 
 // addCluster adds the units that depend on a cluster's record, except those that select it by its labels. If
 // these have changed, it returns the old and the new ones, so that all selectors are read only once.
-func (f *finder) addCluster(old, next *state.Set, c state.Change) (labels []map[string]string) {
+func (f *finder) addCluster(old, next *state.State, c state.Change) (labels []map[string]string) {
 	f.touched[c.Path] = true
 	for _, o := range []*intent.Object{c.Old, c.New} {
 		if o != nil {
@@ -128,8 +128,8 @@ func (f *finder) addCluster(old, next *state.Set, c state.Change) (labels []map[
 		if maps.Equal(c.Old.Metadata.Labels, c.New.Metadata.Labels) {
 			return nil
 		}
-		f.addScopedInbounds(next, c.Old, c.New)
-		f.addScopedInbounds(next, c.New, c.Old)
+		f.addScopedServices(next, c.Old, c.New)
+		f.addScopedServices(next, c.New, c.Old)
 	}
 	return labels
 }
@@ -145,35 +145,35 @@ func (f *finder) addChoosers(objects iter.Seq[*intent.Object]) {
 	}
 }
 
-// addScopedInbounds adds the inbounds whose scope is a label that one version of a cluster's record has,
+// addScopedServices adds the services whose scope is a label that one version of a cluster's record has,
 // and the other lacks or has with another value.
-func (f *finder) addScopedInbounds(set *state.Set, one, other *intent.Object) {
+func (f *finder) addScopedServices(st *state.State, one, other *intent.Object) {
 	for key, value := range one.Metadata.Labels {
 		if theirs, ok := other.Metadata.Labels[key]; !ok || theirs != value {
-			f.add(slices.Collect(set.InboundsScopedByLabel(key))...)
+			f.add(slices.Collect(st.ServicesScopedByLabel(key))...)
 		}
 	}
 }
 
 // addGroup adds every unit that depends on a group's namespace or placements: the group
-// itself, its intents, and the inbounds of other groups that its apps call.
-func (f *finder) addGroup(old, next *state.Set, group intent.Path) {
+// itself, its intents, and the services of other groups that its apps call.
+func (f *finder) addGroup(old, next *state.State, group intent.Path) {
 	f.units[group] = true
 	f.addGroupsInSameNamespace(old, next, group)
-	for _, set := range []*state.Set{old, next} {
+	for _, st := range []*state.State{old, next} {
 		for _, kind := range plan.UnitKinds {
-			for o := range set.List(kind, group) {
+			for o := range st.List(kind, group) {
 				f.units[o.Path] = true
 			}
 		}
-		for client := range set.CrossGroupClients(group) {
-			f.units[client.Inbound()] = true
+		for client := range st.CrossGroupClients(group) {
+			f.units[client.Service()] = true
 		}
 	}
 }
 
 // addEditedGroup adds the units that depend on the difference between two versions of a group.
-func (f *finder) addEditedGroup(old, next *state.Set, group intent.Path) {
+func (f *finder) addEditedGroup(old, next *state.State, group intent.Path) {
 	if old.Get(group) == nil || next.Get(group) == nil {
 		f.groups[group] = true
 		return
@@ -218,46 +218,46 @@ func splitByApp(spec intent.GroupSpec) (shared intent.GroupSpec, apps map[string
 }
 
 // unitsByApp returns the units in which each app of a group is the server or a caller.
-func unitsByApp(set *state.Set, group intent.Path) map[string][]intent.Path {
+func unitsByApp(st *state.State, group intent.Path) map[string][]intent.Path {
 	units := map[string][]intent.Path{}
 	add := func(app string, unit intent.Path) { units[app] = append(units[app], unit) }
-	for o := range set.List(intent.KindInbound, group) {
-		add(o.Spec.(*intent.InboundSpec).App, o.Path)
+	for o := range st.List(intent.KindService, group) {
+		add(o.Spec.(*intent.ServiceSpec).App, o.Path)
 	}
-	for o := range set.List(intent.KindOutbound, group) {
-		add(o.Spec.(*intent.OutboundSpec).App, o.Path)
+	for o := range st.List(intent.KindExternalService, group) {
+		add(o.Spec.(*intent.ExternalServiceSpec).App, o.Path)
 	}
-	for o := range set.List(intent.KindClient, group) {
+	for o := range st.List(intent.KindClient, group) {
 		if intent.ClientGroup(o) == group {
-			add(o.Spec.(*intent.ClientSpec).App, o.Path.Inbound())
+			add(o.Spec.(*intent.ClientSpec).App, o.Path.Service())
 		}
 	}
-	for client := range set.CrossGroupClients(group) {
-		add(set.Get(client).Spec.(*intent.ClientSpec).App, client.Inbound())
+	for client := range st.CrossGroupClients(group) {
+		add(st.Get(client).Spec.(*intent.ClientSpec).App, client.Service())
 	}
 	return units
 }
 
-// addRelatedUnits adds the units that depend on each other: inbounds whose services have
-// the same Kubernetes name, inbounds that select the same pods, and outbounds with the
+// addRelatedUnits adds the units that depend on each other: service intents whose services have
+// the same Kubernetes name, service intents that select the same pods, and external services with the
 // same host.
-func (f *finder) addRelatedUnits(sets ...*state.Set) {
+func (f *finder) addRelatedUnits(states ...*state.State) {
 	for _, unit := range slices.Collect(maps.Keys(f.units)) {
-		for _, set := range sets {
-			o := set.Get(unit)
+		for _, st := range states {
+			o := st.Get(unit)
 			if o == nil {
 				continue
 			}
 			switch o.Kind() {
-			case intent.KindInbound:
-				for other := range set.InboundsWithSameService(o) {
+			case intent.KindService:
+				for other := range st.ServicesWithSameName(o) {
 					f.units[other.Path] = true
 				}
-				for other := range set.InboundsWithSamePods(o) {
+				for other := range st.ServicesWithSamePods(o) {
 					f.units[other.Path] = true
 				}
-			case intent.KindOutbound:
-				for other := range set.OutboundsWithSameHost(o) {
+			case intent.KindExternalService:
+				for other := range st.ExternalServicesWithSameHost(o) {
 					f.units[other.Path] = true
 				}
 			}
@@ -267,50 +267,50 @@ func (f *finder) addRelatedUnits(sets ...*state.Set) {
 
 // addConflictingUnits adds the units that conflict with an affected unit, because they may be left out
 // before or after the change.
-func (f *finder) addConflictingUnits(sets ...*state.Set) {
+func (f *finder) addConflictingUnits(states ...*state.State) {
 	for _, unit := range slices.Collect(maps.Keys(f.units)) {
-		for _, set := range sets {
-			for _, c := range set.Conflicts(set.Get(unit)) {
+		for _, st := range states {
+			for _, c := range st.Conflicts(st.Get(unit)) {
 				f.add(c.Other)
 			}
 		}
 	}
 }
 
-// addRoutedInbounds adds the inbounds whose calls an affected Istio resource routes: their own
+// addRoutedServices adds the services whose calls an affected Istio resource routes: their own
 // routes give way to it.
-func (f *finder) addRoutedInbounds(sets ...*state.Set) {
+func (f *finder) addRoutedServices(states ...*state.State) {
 	for _, unit := range slices.Collect(maps.Keys(f.units)) {
-		for _, set := range sets {
-			if o := set.Get(unit); o != nil && o.Kind() == intent.KindIstioResource {
-				f.add(set.InboundsRoutedBy(o)...)
+		for _, st := range states {
+			if o := st.Get(unit); o != nil && o.Kind() == intent.KindIstioResource {
+				f.add(st.ServicesRoutedBy(o)...)
 			}
 		}
 	}
 }
 
-// addMirroringInbounds adds the inbounds that mirror calls to an affected one: their
+// addMirroringServices adds the services that mirror calls to an affected one: their
 // routes depend on whether their callers can reach it.
-func (f *finder) addMirroringInbounds(sets ...*state.Set) {
+func (f *finder) addMirroringServices(states ...*state.State) {
 	for _, unit := range slices.Collect(maps.Keys(f.units)) {
-		for _, set := range sets {
-			for rule := range set.MirroredBy(unit) {
-				f.units[rule.Inbound()] = true
+		for _, st := range states {
+			for rule := range st.MirroredBy(unit) {
+				f.units[rule.Service()] = true
 			}
 		}
 	}
 }
 
 // addWaypointGroups adds the groups of affected units that start or cease to need a waypoint somewhere.
-func (f *finder) addWaypointGroups(old, next *state.Set) {
+func (f *finder) addWaypointGroups(old, next *state.State) {
 	if !old.MayUseAmbient() && !next.MayUseAmbient() {
 		return
 	}
-	waypoints := func(set *state.Set, path intent.Path) map[intent.Path]string {
+	waypoints := func(st *state.State, path intent.Path) map[intent.Path]string {
 		out := map[intent.Path]string{}
-		if unit := set.Get(path); unit != nil {
-			for _, cluster := range plan.UnitClusters(set, unit) {
-				if name := plan.WaypointOf(set, unit, set.Get(cluster)); name != "" {
+		if unit := st.Get(path); unit != nil {
+			for _, cluster := range plan.UnitClusters(st, unit) {
+				if name := plan.WaypointOf(st, unit, st.Get(cluster)); name != "" {
 					out[cluster] = name
 				}
 			}
@@ -325,7 +325,7 @@ func (f *finder) addWaypointGroups(old, next *state.Set) {
 }
 
 // addGenerator adds all that a generator gave if its priority changes.
-func (f *finder) addGenerator(next *state.Set, c state.Change) {
+func (f *finder) addGenerator(next *state.State, c state.Change) {
 	if c.Old == nil || c.New == nil || c.Old.Spec.(*intent.GeneratorSpec).Priority == c.New.Spec.(*intent.GeneratorSpec).Priority {
 		return // its results have changes of their own
 	}
@@ -334,16 +334,16 @@ func (f *finder) addGenerator(next *state.Set, c state.Change) {
 	}
 }
 
-// addClaimingResults adds the results of external generators with objects that may belong
+// addCompetingResults adds the results of external generators with objects that may belong
 // to an affected unit.
-func (f *finder) addClaimingResults(sets ...*state.Set) {
-	if !slices.ContainsFunc(sets, func(set *state.Set) bool { return set.Len(intent.KindGeneratorResult) > 0 }) {
+func (f *finder) addCompetingResults(states ...*state.State) {
+	if !slices.ContainsFunc(states, func(st *state.State) bool { return st.Len(intent.KindGeneratorResult) > 0 }) {
 		return
 	}
 	for _, unit := range slices.Collect(maps.Keys(f.units)) {
-		for _, set := range sets {
-			if o := set.Get(unit); o != nil {
-				f.add(slices.Collect(set.ResultsClaiming(o))...)
+		for _, st := range states {
+			if o := st.Get(unit); o != nil {
+				f.add(slices.Collect(st.ResultsCompetingWith(o))...)
 			}
 		}
 	}

@@ -9,7 +9,7 @@ import (
 )
 
 func TestUnitsOfEditedGroup(t *testing.T) {
-	group, service, uncalled := fleettest.GroupPath(0), fleettest.InboundPath(0, 0), fleettest.InboundPath(0, 1)
+	group, service, uncalled := fleettest.GroupPath(0), fleettest.ServicePath(0, 0), fleettest.ServicePath(0, 1)
 	external := service.Parent() + "/outbound-intents/bank"
 	for name, test := range map[string]struct {
 		edit func(*intent.GroupSpec)
@@ -26,8 +26,8 @@ func TestUnitsOfEditedGroup(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			store := fleettest.Fleet(t, 3)
-			store.MustApply(t, fleettest.PutOp(t, uncalled, fleettest.InboundSpec(1)),
-				fleettest.PutOp(t, external, &intent.OutboundSpec{App: "client", ExternalServiceName: "bank.example.com", Port: 80, Protocol: "HTTP"}))
+			store.MustApply(t, fleettest.PutOp(t, uncalled, fleettest.ServiceSpec(1)),
+				fleettest.PutOp(t, external, &intent.ExternalServiceSpec{App: "client", ExternalServiceName: "bank.example.com", Port: 80, Protocol: "HTTP"}))
 			spec := fleettest.GroupSpec("shop", 0, 1)
 			test.edit(spec)
 			if got, _ := Units(store.MustChange(t, fleettest.PutOp(t, group, spec))); !slices.Equal(got, test.want) {

@@ -45,22 +45,22 @@ func Validate(r *resource.Config) error {
 
 // ValidateWithWarning is like Validate, and also returns Istio's warning.
 func ValidateWithWarning(r *resource.Config) (warning string, err error) {
-	w, refusal := RunValidator(r)
+	w, rejection := RunValidator(r)
 	if w != nil {
 		warning = resource.OneLine(w.Error())
 	}
-	if refusal != nil {
-		return warning, fmt.Errorf("%s", resource.OneLine(refusal.Error()))
+	if rejection != nil {
+		return warning, fmt.Errorf("%s", resource.OneLine(rejection.Error()))
 	}
 	return warning, nil
 }
 
-// RunValidator returns the warning and the refusal of Istio's own validation as Istio has
+// RunValidator returns the warning and the rejection of Istio's own validation as Istio has
 // written them: each may join several errors. If a validator panics, the object is refused.
-func RunValidator(r *resource.Config) (warning, refusal error) {
+func RunValidator(r *resource.Config) (warning, rejection error) {
 	defer func() {
 		if p := recover(); p != nil {
-			refusal = fmt.Errorf("the validation of this %s failed: %s", r.Type.Kind, resource.OneLine(fmt.Sprint(p)))
+			rejection = fmt.Errorf("the validation of this %s failed: %s", r.Type.Kind, resource.OneLine(fmt.Sprint(p)))
 		}
 	}()
 	if !r.Type.IsXDS() {
@@ -110,7 +110,7 @@ func ValidateForCluster(r *resource.Config, unit *intent.Object, cluster intent.
 		return nil
 	}
 	if err := ValidateDeliverable(r); err != nil {
-		return NewRefusal(r, unit, cluster, err)
+		return NewRejection(r, unit, cluster, err)
 	}
 	validated.mu.Lock()
 	defer validated.mu.Unlock()
@@ -121,9 +121,9 @@ func ValidateForCluster(r *resource.Config, unit *intent.Object, cluster intent.
 	return nil
 }
 
-// NewRefusal returns the error for an intent with an object that can't be delivered to a
+// NewRejection returns the error for an intent with an object that can't be delivered to a
 // cluster.
-func NewRefusal(r *resource.Config, unit *intent.Object, cluster intent.Path, reason error) error {
+func NewRejection(r *resource.Config, unit *intent.Object, cluster intent.Path, reason error) error {
 	place := "/spec"
 	if unit.Kind() == intent.KindIstioResource {
 		place = "/spec/resource/spec"

@@ -83,10 +83,10 @@ func Match(c *agentpb.Checkpoint, snap *snapshot.Snapshot) error {
 		}
 		hash.Write(hashLine(snap, t))
 	}
-	isSurplus := func(t *resource.Type) bool {
+	isExtraneous := func(t *resource.Type) bool {
 		return snap.Resources(t.ID).Len() > 0 && !slices.Contains(c.Types, t.GroupKind())
 	}
-	if !bytes.Equal(hash.Sum(nil), c.Hash) || slices.ContainsFunc(resource.Types[:], isSurplus) {
+	if !bytes.Equal(hash.Sum(nil), c.Hash) || slices.ContainsFunc(resource.Types[:], isExtraneous) {
 		return errors.New("the resources are not those that the checkpoint describes")
 	}
 	return nil

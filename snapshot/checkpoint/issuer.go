@@ -17,37 +17,37 @@ import (
 
 // Issuer makes the checkpoints of a hub.
 type Issuer struct {
-	Store       interface{ Set() *state.Set }
-	Authorities *access.AuthorityCache
+	Store       interface{ State() *state.State }
+	Authorities *access.CACache
 	Now         func() time.Time
 }
 
 // Terms returns the stored settings for the agents of a snapshot's cluster.
 func (i *Issuer) Terms(snap *snapshot.Snapshot) Terms {
-	set := i.Store.Set()
+	st := i.Store.State()
 	return Terms{
-		Timeline:      set.Timeline().ID,
-		TimelineStart: set.Timeline().Start,
-		Accepted:      set.AcceptedAt(snap.Cluster),
-		Authority:     set.Get(intent.AgentAuthorityPath),
+		Timeline:      st.Timeline().ID,
+		TimelineStart: st.Timeline().Start,
+		Accepted:      st.AcceptedAt(snap.Cluster),
+		Authority:     st.Get(intent.AgentCAPath),
 	}
 }
 
 // Checkpoint returns the signed checkpoint of a snapshot, which is built from a revision of
 // the store, for an agent that knows some types. It returns [ErrReplaced] if the store has started another timeline.
 func (i *Issuer) Checkpoint(snap *snapshot.Snapshot, types resource.TypeMask, revision intent.Revision, terms Terms) (*agentpb.SignedCheckpoint, error) {
-	set := i.Store.Set()
-	if set.Timeline().ID != terms.Timeline {
+	st := i.Store.State()
+	if st.Timeline().ID != terms.Timeline {
 		return nil, ErrReplaced
 	}
-	authority, err := i.Authorities.Authority(set)
+	authority, err := i.Authorities.CA(st)
 	if err != nil {
 		return nil, fmt.Errorf("sign a checkpoint: %w", err)
 	}
 	if authority == nil {
 		return nil, errors.New("the store has no agent authority any more")
 	}
-	text, err := proto.Marshal(New(snap, types, set.Timeline(), revision, terms, i.Now()))
+	text, err := proto.Marshal(New(snap, types, st.Timeline(), revision, terms, i.Now()))
 	if err != nil {
 		return nil, fmt.Errorf("encode a checkpoint: %w", err)
 	}

@@ -24,37 +24,37 @@ type classes struct {
 }
 
 type unitKey struct {
-	set   *state.Set
+	state *state.State
 	unit  *intent.Object
 	parts plan.Parts
 }
 
-// A Classifier divides the clusters of one unit in one Set into classes.
+// A Classifier divides the clusters of one unit in one State into classes.
 type Classifier struct {
 	unitKey
 	all   *classes
-	keyOf plan.VariantFunc
-	byKey map[plan.Variant]*Class
+	keyOf plan.ClassFunc
+	byKey map[plan.ClusterClass]*Class
 
-	lastKey plan.Variant // most clusters are like the one before
+	lastKey plan.ClusterClass // most clusters are like the one before
 	last    *Class
 }
 
-// Classifier returns the classifier for some parts of any unit of a Set.
-func (d *Diff) Classifier(set *state.Set, unit *intent.Object, parts plan.Parts) *Classifier {
-	key := unitKey{set, unit, parts}
+// Classifier returns the classifier for some parts of any unit of a State.
+func (d *Diff) Classifier(st *state.State, unit *intent.Object, parts plan.Parts) *Classifier {
+	key := unitKey{st, unit, parts}
 	c := d.classes.byUnit[key]
 	if c == nil {
 		if d.classes.byUnit == nil {
 			d.classes.byUnit = map[unitKey]*Classifier{}
 		}
-		c = &Classifier{unitKey: key, all: d.classes, keyOf: plan.VariantsOf(set, unit, parts), byKey: map[plan.Variant]*Class{}}
+		c = &Classifier{unitKey: key, all: d.classes, keyOf: plan.ClassesOf(st, unit, parts), byKey: map[plan.ClusterClass]*Class{}}
 		d.classes.byUnit[key] = c
 	}
 	return c
 }
 
-// ClassOf returns the class of a cluster that receives the unit. cluster is its record in the classifier's Set.
+// ClassOf returns the class of a cluster that receives the unit. cluster is its record in the classifier's State.
 func (c *Classifier) ClassOf(cluster *intent.Object) *Class {
 	key := c.keyOf(cluster)
 	if c.last != nil && key == c.lastKey {
@@ -73,8 +73,8 @@ func (c *Classifier) ClassOf(cluster *intent.Object) *Class {
 // Partition yields each class among some clusters with its members. The clusters and the members are in path order.
 func (c *Classifier) Partition(clusters []intent.Path) iter.Seq2[*Class, []intent.Path] {
 	return func(yield func(*Class, []intent.Path) bool) {
-		for _, members := range c.keyOf.Partition(c.set, clusters) {
-			if !yield(c.ClassOf(c.set.Get(members[0])), members) {
+		for _, members := range c.keyOf.Partition(c.state, clusters) {
+			if !yield(c.ClassOf(c.state.Get(members[0])), members) {
 				return
 			}
 		}
@@ -99,13 +99,13 @@ type Output struct {
 }
 
 // Generate returns the output of a unit for one of its clusters, without sharing any work.
-func Generate(set *state.Set, unit, cluster *intent.Object) *Output {
-	return GenerateParts(set, unit, cluster, plan.AllParts)
+func Generate(st *state.State, unit, cluster *intent.Object) *Output {
+	return GenerateParts(st, unit, cluster, plan.AllParts)
 }
 
 // GenerateParts is like [Generate] for some parts of the unit.
-func GenerateParts(set *state.Set, unit, cluster *intent.Object, parts plan.Parts) *Output {
-	out := &Output{Plan: plan.BuildParts(set, unit, cluster, parts)}
+func GenerateParts(st *state.State, unit, cluster *intent.Object, parts plan.Parts) *Output {
+	out := &Output{Plan: plan.BuildParts(st, unit, cluster, parts)}
 	out.Configs, out.Problems = generate.Configs(out.Plan)
 	return out
 }
@@ -115,7 +115,7 @@ func (c *Class) Output() *Output {
 	if c.output != nil {
 		return c.output
 	}
-	out, all := GenerateParts(c.classifier.set, c.classifier.unit, c.sample, c.classifier.parts), c.classifier.all
+	out, all := GenerateParts(c.classifier.state, c.classifier.unit, c.sample, c.classifier.parts), c.classifier.all
 	if all.keptBytes < maxKeptBytes {
 		c.output = out
 		for i := range out.Configs {

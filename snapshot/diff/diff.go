@@ -16,11 +16,11 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// A Diff compares two Sets. It computes its results on demand and keeps them. It is not safe for concurrent use,
+// A Diff compares two States. It computes its results on demand and keeps them. It is not safe for concurrent use,
 // except for [Diff.Units], [Diff.Parts], [Diff.Clusters] and [Diff.Includes].
 type Diff struct {
-	Old, New *state.Set
-	Changes  []state.Change // the objects that differ between the Sets
+	Old, New *state.State
+	Changes  []state.Change // the objects that differ between the States
 
 	scope   func() scope
 	stages  *stages // nil unless the Diff is limited to some clusters, see [Diff.Stages]
@@ -35,8 +35,8 @@ type scope struct {
 	partsOf    func(unit intent.Path) plan.Parts
 }
 
-// New returns the comparison of two Sets that differ by some changes. It ignores their rollouts.
-func New(old, next *state.Set, changes []state.Change) *Diff {
+// New returns the comparison of two States that differ by some changes. It ignores their rollouts.
+func New(old, next *state.State, changes []state.Change) *Diff {
 	return &Diff{Old: old, New: next, Changes: changes, classes: &classes{}, scope: sync.OnceValue(func() (s scope) {
 		s.units, s.written, s.clustersOf = affected.ChangedClusters(old, next, changes)
 		s.partsOf = affected.Parts(old, next, changes)
@@ -44,10 +44,10 @@ func New(old, next *state.Set, changes []state.Change) *Diff {
 	})}
 }
 
-// OfRollout returns the comparison of a Set without and with the change of an active rollout.
-func OfRollout(set *state.Set, rollout *intent.Object) *Diff {
-	staged := set.WithRollout(rollout)
-	return New(set, staged, set.ChangesTo(staged, set.RolloutPathsApart(staged)))
+// OfRollout returns the comparison of a State without and with the change of an active rollout.
+func OfRollout(st *state.State, rollout *intent.Object) *Diff {
+	staged := st.WithRollout(rollout)
+	return New(st, staged, st.ChangesTo(staged, st.RolloutPathsApart(staged)))
 }
 
 // Units returns the units whose objects may differ, in path order. The caller may modify the list.
@@ -60,10 +60,10 @@ func (d *Diff) Parts(unit intent.Path) plan.Parts { return d.scope().partsOf(uni
 func (d *Diff) WrittenClusters() iter.Seq[intent.Path] { return maps.Keys(d.scope().written) }
 
 // Clusters returns the clusters on which the objects of a unit may differ, in path order. set is the Old or the New
-// Set, and unit is its version of one of the [Diff.Units], or nil. The caller must not modify the list.
-func (d *Diff) Clusters(set *state.Set, unit *intent.Object) []intent.Path {
+// State, and unit is its version of one of the [Diff.Units], or nil. The caller must not modify the list.
+func (d *Diff) Clusters(st *state.State, unit *intent.Object) []intent.Path {
 	if unit == nil {
 		return nil
 	}
-	return d.scope().clustersOf(set, unit)
+	return d.scope().clustersOf(st, unit)
 }

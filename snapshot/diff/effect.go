@@ -129,13 +129,13 @@ func (p classPair) difference() string {
 
 // classesInOrder returns the [Diff.Clusters] of a unit, and a function that returns the class of a cluster, or nil if
 // the cluster is not among them. The function must be called in path order.
-func (d *Diff) classesInOrder(set *state.Set, path intent.Path) ([]intent.Path, func(intent.Path) *Class) {
-	unit := set.Get(path)
-	clusters := d.Clusters(set, unit)
+func (d *Diff) classesInOrder(st *state.State, path intent.Path) ([]intent.Path, func(intent.Path) *Class) {
+	unit := st.Get(path)
+	clusters := d.Clusters(st, unit)
 	if len(clusters) == 0 {
 		return nil, func(intent.Path) *Class { return nil }
 	}
-	classifier, records := d.Classifier(set, unit, d.Parts(path)), set.RecordsOf(clusters)
+	classifier, records := d.Classifier(st, unit, d.Parts(path)), st.RecordsOf(clusters)
 	return clusters, func(cluster intent.Path) *Class {
 		for len(records) > 0 && records[0].Path < cluster {
 			records = records[1:]

@@ -11,7 +11,7 @@ import (
 )
 
 func TestEffects(t *testing.T) {
-	service, shop := fleettest.InboundPath(0, 0), fleettest.ClusterSpec(1)
+	service, shop := fleettest.ServicePath(0, 0), fleettest.ClusterSpec(1)
 	shop.Delivery = intent.DeliverBundle
 	withApp := fleettest.GroupSpec("shop", 0, 1)
 	withApp.Placements = append(withApp.Placements, intent.Placement{App: "unrelated", Clusters: fleettest.ClusterRefs(1)})
@@ -32,7 +32,7 @@ func TestEffects(t *testing.T) {
 		}
 		var got []string
 		for _, e := range effects {
-			line := store.Set().DescribeClusters(e.Clusters) + ":"
+			line := store.State().DescribeClusters(e.Clusters) + ":"
 			for _, c := range e.Objects {
 				line += " " + RefOf(c).Kind
 			}
@@ -48,11 +48,11 @@ func TestEffects(t *testing.T) {
 }
 
 func TestEqualClustersShareOneOutput(t *testing.T) {
-	set := fleettest.Shops(t, fleettest.Chain{Shops: 5}).Set()
-	d, unit := New(set, set, nil), set.Get(fleettest.ChainInbound("local-0"))
+	st := fleettest.Shops(t, fleettest.Chain{Shops: 5}).State()
+	d, unit := New(st, st, nil), st.Get(fleettest.ChainService("local-0"))
 	outputs := map[*Output]bool{}
-	for _, cluster := range set.RecordsOf(set.ServerClusters(unit)) {
-		outputs[d.Classifier(set, unit, plan.AllParts).ClassOf(cluster).Output()] = true
+	for _, cluster := range st.RecordsOf(st.ServerClusters(unit)) {
+		outputs[d.Classifier(st, unit, plan.AllParts).ClassOf(cluster).Output()] = true
 	}
 	if len(outputs) != 1 {
 		t.Errorf("five equal shops have %d outputs, want 1", len(outputs))

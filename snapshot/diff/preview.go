@@ -81,11 +81,11 @@ func (d *Diff) Preview(ctx context.Context, canShow func(cluster intent.Path, ma
 		p.Warnings = append(p.Warnings, fmt.Sprintf("so many objects differ that those of %d clusters are listed without their content", abridged))
 	}
 	for _, first := range slices.SortedFunc(maps.Keys(byFirstCluster), natural.Compare) {
-		e, set := byFirstCluster[first], d.New
+		e, st := byFirstCluster[first], d.New
 		if d.New.Get(first) == nil {
-			set = d.Old
+			st = d.Old
 		}
-		e.diff.Cluster = set.NameClusters(&p.ClusterGroups, e.clusters)[0]
+		e.diff.Cluster = st.NameClusters(&p.ClusterGroups, e.clusters)[0]
 		p.Clusters = append(p.Clusters, e.diff)
 	}
 	return p, nil

@@ -11,26 +11,26 @@ import (
 
 // Includes reports whether the Diff applies to a cluster. It does for all clusters, unless it is from [Diff.Stages].
 func (d *Diff) Includes(cluster intent.Path) bool {
-	return d.stages == nil || d.stages.of(cluster) == [2]*state.Set{d.Old, d.New}
+	return d.stages == nil || d.stages.of(cluster) == [2]*state.State{d.Old, d.New}
 }
 
-// stages finds the Sets that clusters get before and after a change of the store. It looks only at
+// stages finds the States that clusters get before and after a change of the store. It looks only at
 // the clusters that it is asked for, so that a small write stays cheap during a large rollout.
 type stages struct {
-	old, next *state.Set
+	old, next *state.State
 	byCluster sync.Map
 }
 
-func (s *stages) of(cluster intent.Path) [2]*state.Set {
+func (s *stages) of(cluster intent.Path) [2]*state.State {
 	sets, ok := s.byCluster.Load(cluster)
 	if !ok {
-		sets = [2]*state.Set{s.old.ForCluster(cluster), s.next.ForCluster(cluster)}
+		sets = [2]*state.State{s.old.ForCluster(cluster), s.next.ForCluster(cluster)}
 		s.byCluster.Store(cluster, sets)
 	}
-	return sets.([2]*state.Set)
+	return sets.([2]*state.State)
 }
 
-// Stages returns what the clusters really receive, given the rollouts of both Sets: one Diff for the clusters that
+// Stages returns what the clusters really receive, given the rollouts of both States: one Diff for the clusters that
 // no rollout has reached, and one for each combination of rollouts. Exactly one of them includes each cluster.
 func (d *Diff) Stages() []*Diff {
 	steps := reachedSteps(d.Old, d.New)
@@ -51,8 +51,8 @@ func (d *Diff) Stages() []*Diff {
 	return out
 }
 
-// reachedSteps returns, for each rollout, the steps that get its change in one of two Sets.
-func reachedSteps(old, next *state.Set) map[intent.Path][]waves.Step {
+// reachedSteps returns, for each rollout, the steps that get its change in one of two States.
+func reachedSteps(old, next *state.State) map[intent.Path][]waves.Step {
 	out := map[intent.Path][]waves.Step{}
 	for _, o := range slices.Concat(old.ActiveRollouts(), next.ActiveRollouts()) {
 		if progress := o.Spec.(*intent.RolloutSpec).Progress; progress.Reached > len(out[o.Path]) {
@@ -104,8 +104,8 @@ func splitSorted(a, b []string) (onlyA, both, onlyB []string) {
 	return append(onlyA, a...), both, append(onlyB, b...)
 }
 
-// ForCluster returns the Diff between the results of [state.Set.ForCluster]. A rollout that has reached the cluster
-// in both Sets changes nothing, unless a write has amended it.
+// ForCluster returns the Diff between the results of [state.State.ForCluster]. A rollout that has reached the cluster
+// in both States changes nothing, unless a write has amended it.
 func (d *Diff) ForCluster(cluster intent.Path) *Diff {
 	was, is := d.Old.ForCluster(cluster), d.New.ForCluster(cluster)
 	staged := was.ChangesTo(is, was.RolloutPathsApart(is))

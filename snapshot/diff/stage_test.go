@@ -19,14 +19,14 @@ func TestTransitionsIgnoreFleet(t *testing.T) {
 			step.Clusters = append(step.Clusters, fleettest.ShopPath(i).ClusterName())
 		}
 		slices.Sort(step.Clusters)
-		ops := []intent.Op{fleettest.RemoveOp(fleettest.ChainInbound("local-0") + "/clients/local-1")}
+		ops := []intent.Op{fleettest.RemoveOp(fleettest.ChainService("local-0") + "/clients/local-1")}
 		if err := store.Run(rules.Command{Kind: rules.Transact, Ops: ops, Rollout: &rules.RolloutPlan{Steps: []waves.Step{step}}}); err != nil {
 			t.Fatal(err)
 		}
-		old := store.Set()
+		old := store.State()
 		store.MustApply(t, chain.ShopOp(t, shops))
 		return testing.AllocsPerRun(5, func() {
-			if all := New(old, store.Set(), nil).Stages(); len(all) != 2 || !all[0].Includes(fleettest.ShopPath(shops)) || !all[1].Includes(fleettest.ShopPath(3)) {
+			if all := New(old, store.State(), nil).Stages(); len(all) != 2 || !all[0].Includes(fleettest.ShopPath(shops)) || !all[1].Includes(fleettest.ShopPath(3)) {
 				t.Fatal("the new shop should make the default transition, and the others that of the rollout")
 			}
 		})

@@ -35,9 +35,9 @@ func addAuditLog(in *plan.Inbound, out output) {
 // leaves its verdicts in the metadata under its own name.
 func auditLogPatch(filter, message, rbacFilter, line string) *networking.EnvoyFilter_EnvoyConfigObjectPatch {
 	type object = map[string]any
-	var refusals []any
+	var rejections []any
 	for _, action := range []string{"allow", "deny"} {
-		refusals = append(refusals, object{"metadata_filter": object{
+		rejections = append(rejections, object{"metadata_filter": object{
 			"match_if_key_not_found": false,
 			"matcher": object{
 				"filter": rbacFilter,
@@ -50,7 +50,7 @@ func auditLogPatch(filter, message, rbacFilter, line string) *networking.EnvoyFi
 		"@type": "type.googleapis.com/envoy.extensions.filters.network." + filter + ".v3." + message,
 		"access_log": []any{object{
 			"name":   "envoy.access_loggers.file",
-			"filter": object{"or_filter": object{"filters": refusals}},
+			"filter": object{"or_filter": object{"filters": rejections}},
 			"typed_config": object{
 				"@type":      "type.googleapis.com/envoy.extensions.access_loggers.file.v3.FileAccessLog",
 				"path":       "/dev/stdout",

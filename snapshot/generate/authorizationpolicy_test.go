@@ -46,14 +46,14 @@ func TestDeletions(t *testing.T) {
 	)
 	edit := func(path intent.Path, change func(intent.Spec)) write {
 		return func(t *testing.T, m *fleettest.MemoryStore) intent.Op {
-			o := *m.Set().Get(path)
+			o := *m.State().Get(path)
 			o.Spec = fleettest.CopySpec(path, o.Spec)
 			change(o.Spec)
 			return intent.Op{Method: intent.Put, Path: path, Object: &o}
 		}
 	}
-	inbound := func(change func(*intent.InboundSpec)) write {
-		return edit(ledger, func(s intent.Spec) { change(s.(*intent.InboundSpec)) })
+	service := func(change func(*intent.ServiceSpec)) write {
+		return edit(ledger, func(s intent.Spec) { change(s.(*intent.ServiceSpec)) })
 	}
 	client := func(path intent.Path, change func(*intent.ClientSpec)) write {
 		return edit(path, func(s intent.Spec) { change(s.(*intent.ClientSpec)) })
@@ -72,15 +72,15 @@ func TestDeletions(t *testing.T) {
 		return out
 	}
 	one := func(w write) []write { return []write{w} }
-	alsoDescribed := func(path intent.Path, change func(*intent.InboundSpec)) write {
+	alsoDescribed := func(path intent.Path, change func(*intent.ServiceSpec)) write {
 		return func(t *testing.T, m *fleettest.MemoryStore) intent.Op {
-			spec := fleettest.CopySpec(ledger, m.Set().Get(ledger).Spec.(*intent.InboundSpec))
+			spec := fleettest.CopySpec(ledger, m.State().Get(ledger).Spec.(*intent.ServiceSpec))
 			spec.ExternalSupport = false
 			change(spec)
 			return fleettest.PutOp(t, path, spec)
 		}
 	}
-	same := func(*intent.InboundSpec) {}
+	same := func(*intent.ServiceSpec) {}
 	for _, c := range []struct {
 		name  string
 		steps []write // one write each
@@ -96,7 +96,7 @@ func TestDeletions(t *testing.T) {
 		{"the inbound, and its policies", remove(ledger), wider},
 		{"the inbound, while another describes its service", append(one(alsoDescribed(vault, same)), remove(ledger)...), narrower},
 		{"another inbound of the service", append(one(alsoDescribed(vault, same)), remove(vault)...), narrower},
-		{"an inbound that describes another service now", append(one(alsoDescribed(vault, same)), alsoDescribed(ledger, func(s *intent.InboundSpec) {
+		{"an inbound that describes another service now", append(one(alsoDescribed(vault, same)), alsoDescribed(ledger, func(s *intent.ServiceSpec) {
 			s.AppLabel, s.ServiceName = "app=other", "other"
 		})), narrower},
 
@@ -114,13 +114,13 @@ func TestDeletions(t *testing.T) {
 		{"cidrs of a client without namespaces", one(client(office, func(s *intent.ClientSpec) { s.CIDRs = []string{} })), narrower},
 		{"the last client with cidrs", remove(auditor, office), narrower},
 		{"the last cidrs", append(remove(office), client(auditor, func(s *intent.ClientSpec) { s.CIDRs = []string{} })), narrower},
-		{"the inbound with the cidrs, while another exposes its service", append(one(alsoDescribed(vault, func(s *intent.InboundSpec) { s.ExternalSupport = true })), remove(ledger)...), narrower},
+		{"the inbound with the cidrs, while another exposes its service", append(one(alsoDescribed(vault, func(s *intent.ServiceSpec) { s.ExternalSupport = true })), remove(ledger)...), narrower},
 		{"cidrs of a client with namespaces", one(client(auditor, func(s *intent.ClientSpec) { s.CIDRs = []string{} })), narrower},
 
-		{"jwt as an empty list", one(inbound(func(s *intent.InboundSpec) { s.JWT = []intent.JWTRule{} })), "/spec/jwt"},
-		{"the issuer of an access point's users", one(inbound(func(s *intent.InboundSpec) { s.JWT = s.JWT[1:] })), "/spec/jwt"},
-		{"the last issuer, whose tokens external callers need", append(remove(teller+"/access-points/staff"), inbound(func(s *intent.InboundSpec) { s.JWT = nil })), guarded},
-		{"audiences", one(inbound(func(s *intent.InboundSpec) { s.JWT[0].Audiences = []string{} })), "/spec/jwt/0/audiences"},
+		{"jwt as an empty list", one(service(func(s *intent.ServiceSpec) { s.JWT = []intent.JWTRule{} })), "/spec/jwt"},
+		{"the issuer of an access point's users", one(service(func(s *intent.ServiceSpec) { s.JWT = s.JWT[1:] })), "/spec/jwt"},
+		{"the last issuer, whose tokens external callers need", append(remove(teller+"/access-points/staff"), service(func(s *intent.ServiceSpec) { s.JWT = nil })), guarded},
+		{"audiences", one(service(func(s *intent.ServiceSpec) { s.JWT[0].Audiences = []string{} })), "/spec/jwt/0/audiences"},
 
 		{"the placement of a client's app", one(group(func(s *intent.GroupSpec) { s.Placements = s.Placements[:1] })), narrower},
 		{"all placements: the service runs nowhere", one(group(func(s *intent.GroupSpec) { s.Placements = nil })), wider},
@@ -129,11 +129,11 @@ func TestDeletions(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			m := bankFleet(t)
-			before := admittedCalls(t, m.Set())
+			before := admittedCalls(t, m.State())
 			var err error
 			var losses []string // of the last step
 			for _, step := range c.steps {
-				op, old := step(t, m), m.Set()
+				op, old := step(t, m), m.State()
 				if op.Object != nil {
 					op.Object.Normalize()
 					err = op.Object.Validate()
@@ -141,12 +141,12 @@ func TestDeletions(t *testing.T) {
 				if err == nil {
 					err = m.Apply(op)
 				}
-				report, _ := traffic.Losses(t.Context(), diff.New(old, m.Set(), old.ChangesTo(m.Set(), []intent.Path{op.Path})), nil, nil)
+				report, _ := traffic.Losses(t.Context(), diff.New(old, m.State(), old.ChangesTo(m.State(), []intent.Path{op.Path})), nil, nil)
 				losses = report.Effects
 			}
-			var refusal *intent.Error
+			var rejection *intent.Error
 			switch {
-			case errors.As(err, &refusal):
+			case errors.As(err, &rejection):
 				if c.want == narrower || c.want == wider || !strings.Contains(err.Error(), c.want) {
 					t.Errorf("refused: %v; want %q", err, c.want)
 				}
@@ -157,7 +157,7 @@ func TestDeletions(t *testing.T) {
 			case c.want != narrower && c.want != wider:
 				t.Errorf("it was accepted, want it refused for %s", c.want)
 			default:
-				for _, call := range admittedCalls(t, m.Set()) {
+				for _, call := range admittedCalls(t, m.State()) {
 					if !slices.Contains(before, call) && c.want == narrower {
 						t.Errorf("%s is admitted now", call)
 					}
@@ -173,15 +173,15 @@ func TestOwnTrustDomain(t *testing.T) {
 	cases, _ := filepath.Glob("testdata/*/in.yaml") // TestGolden fails without any
 	withAlias, withName := 0, 0
 	for _, in := range cases {
-		set := fleettest.ReadFleet(t, in)
-		if set.Len(intent.KindCluster) != 1 || set.MayUseAmbient() {
+		st := fleettest.ReadFleet(t, in)
+		if st.Len(intent.KindCluster) != 1 || st.MayUseAmbient() {
 			continue
 		}
-		cluster := slices.Collect(set.List(intent.KindCluster, ""))[0]
+		cluster := slices.Collect(st.List(intent.KindCluster, ""))[0]
 		manifests := func(domain string, plane intent.DataPlane, isForZtunnel bool) string {
 			spec := *cluster.Spec.(*intent.ClusterSpec)
 			spec.TrustDomain, spec.DataPlane = domain, plane
-			next := fleettest.MustTransact(t, set, fleettest.Epoch, intent.Op{Method: intent.Put, Path: cluster.Path, Object: &intent.Object{Metadata: cluster.Metadata, Spec: &spec}})
+			next := fleettest.MustTransact(t, st, fleettest.Epoch, intent.Op{Method: intent.Put, Path: cluster.Path, Object: &intent.Object{Metadata: cluster.Metadata, Spec: &spec}})
 			configs, _ := clusterObjects(next, next.Get(cluster.Path))
 			return fmt.Sprint(manifestsOf(t, slices.DeleteFunc(configs, func(c resource.Config) bool {
 				policy, isPolicy := c.Spec.(*security.AuthorizationPolicy)
@@ -193,7 +193,7 @@ func TestOwnTrustDomain(t *testing.T) {
 			t.Errorf("the objects of %s depend on the trust domain:\n%s", in, diff)
 		}
 		withAlias += strings.Count(one, "cluster.local/ns/")
-		if set.Len(intent.KindOutbound)+set.Len(intent.KindIstioResource) > 0 {
+		if st.Len(intent.KindExternalService)+st.Len(intent.KindIstioResource) > 0 {
 			continue // ztunnel does not enforce the policies of gateways, and raw policies stay as they are
 		}
 		mixed := manifests("one.example", intent.Mixed, true)
@@ -227,7 +227,7 @@ func bankFleet(t *testing.T) *fleettest.MemoryStore {
 		fleettest.PutOp(t, bank, &intent.GroupSpec{Namespace: "bank", Placements: []intent.Placement{on("ledger", 0), on("teller", 1), on("clerk", 1)}, ServiceAccounts: map[string]string{"teller": "teller"}}),
 		fleettest.PutOp(t, branch, &intent.GroupSpec{Namespace: "branch", Placements: []intent.Placement{on("auditor", 0)}}),
 		fleettest.PutOp(t, bank+"/traffic-group-intents/tg", &intent.TrafficGroupSpec{}),
-		fleettest.PutOp(t, ledger, &intent.InboundSpec{
+		fleettest.PutOp(t, ledger, &intent.ServiceSpec{
 			App: "ledger", AppLabel: "app=ledger", ServiceName: "ledger", Port: 80, Protocol: "HTTP",
 			ExternalSupport: true, JWT: []intent.JWTRule{known, public},
 		}))
@@ -262,9 +262,9 @@ type call struct{ domain, namespace, account, address, token, method, path strin
 
 // admittedCalls lists the calls that the policies of the ledger's cluster admit. It tries
 // every combination of callers, tokens and requests.
-func admittedCalls(t *testing.T, set *state.Set) []string {
+func admittedCalls(t *testing.T, st *state.State) []string {
 	t.Helper()
-	resources, _ := clusterObjects(set, set.Get(fleettest.ClusterPath(0)))
+	resources, _ := clusterObjects(st, st.Get(fleettest.ClusterPath(0)))
 	var policies []*security.AuthorizationPolicy
 	for _, r := range resources {
 		if p, ok := r.Spec.(*security.AuthorizationPolicy); ok {

@@ -9,7 +9,7 @@
 //  1. Add the facts that it needs to the plan, in package plan. Report problems there, too.
 //  2. Write addTelemetry in a file of its own, and call it from generate.go.
 //  3. If the plan now depends on other intents than its own unit, such as the groups in the same namespace, have
-//     package affected find the unit when these change. If it depends on more of a cluster's record, extend [plan.Variant].
+//     package affected find the unit when these change. If it depends on more of a cluster's record, extend [plan.ClusterClass].
 //     If the [plan.RoutingPart] now depends on access points, extend affectsRouting in package affected.
 //  4. Run go test ./snapshot/generate -update, and read the changes below testdata.
 //  5. Package resource has every kind that istiod reads. Add any other kind to Types in snapshot/resource/type.go and to

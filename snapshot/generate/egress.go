@@ -15,15 +15,15 @@ import (
 
 // How calls leave through the egress gateway:
 //
-// Each outbound has an alias, which is a unique host name. Sidecars use it as the
-// server name of their mutual TLS to the gateway. It is the host of the outbound's
+// Each external service has an alias, which is a unique host name. Sidecars use it as the
+// server name of their mutual TLS to the gateway. It is the host of the external service's
 // Gateway and VirtualService, and of the ServiceEntry and DestinationRule with which
 // the gateway calls the service. istiod gives a gateway one Envoy cluster for each
 // host and port, and one filter chain for each server name. With the service's own
 // host name, two namespaces that call the same service would share them, and one
 // would use the client certificate of the other.
 //
-// Only the outbound's app may use its alias. If the app has a label, only sidecars with that label
+// Only the external service's app may use its alias. If the app has a label, only sidecars with that label
 // route calls to the alias. If its service account is known, the gateway refuses all other identities.
 //
 // The mutual TLS connection carries whatever the app sends. The gateway parses HTTP,
@@ -45,12 +45,12 @@ func egressAlias(o *plan.Outbound) string { return naming.Object(o.Path, roleEgr
 
 // routeToGateway adds the rules by which the apps' sidecars open mutual TLS to the
 // gateway, which is the only endpoint of the ServiceEntry, and use the alias as the
-// host of HTTP calls. An outbound with a label has a subset for its alias.
+// host of HTTP calls. An external service with a label has a subset for its alias.
 func routeToGateway(e *plan.ExternalService, out output) {
 	rule := &networking.DestinationRule{Host: e.Host, TrafficPolicy: &networking.TrafficPolicy{}, ExportTo: []string{"."}}
 	routes := &networking.VirtualService{Hosts: []string{e.Host}, ExportTo: []string{"."}}
 	for i := range e.Outbounds {
-		if o := &e.Outbounds[i]; o.Spec.AppLabel != "" && e.OutboundFor(o.Spec.Port, o.Spec.AppLabel) == o {
+		if o := &e.Outbounds[i]; o.Spec.AppLabel != "" && e.ExternalServiceFor(o.Spec.Port, o.Spec.AppLabel) == o {
 			subset := &networking.Subset{Name: naming.Object(o.Path, roleEgress), TrafficPolicy: &networking.TrafficPolicy{Tls: gatewayTLS(egressAlias(o))}}
 			rule.Subsets = append(rule.Subsets, subset)
 			addAppRoute(routes, o, plan.Destination{Host: e.Host, Subset: subset.Name, Port: o.Spec.Port})
@@ -60,7 +60,7 @@ func routeToGateway(e *plan.ExternalService, out output) {
 		port := first.Spec.Port
 		alias := "refused" + egressDomain // the gateway has no server of this name
 		route := &networking.HTTPRoute{DirectResponse: &networking.HTTPDirectResponse{Status: 403}}
-		if o := e.OutboundFor(port, ""); o != nil {
+		if o := e.ExternalServiceFor(port, ""); o != nil {
 			alias = egressAlias(o)
 			route = egressRoute(plan.Destination{Host: e.Host, Port: port}, alias)
 		}
@@ -80,7 +80,7 @@ func gatewayTLS(alias string) *networking.ClientTLSSettings {
 	return &networking.ClientTLSSettings{Mode: networking.ClientTLSSettings_ISTIO_MUTUAL, Sni: alias}
 }
 
-// addAppRoute routes the calls of the pods with an outbound's label.
+// addAppRoute routes the calls of the pods with an external service's label.
 func addAppRoute(routes *networking.VirtualService, o *plan.Outbound, to plan.Destination) {
 	port, labels := uint32(to.Port), plan.Labels(o.Spec.AppLabel)
 	destinations := []*networking.RouteDestination{{Destination: destination(to)}}
@@ -107,7 +107,7 @@ func egressRoute(to plan.Destination, authority string) *networking.HTTPRoute {
 }
 
 // routeFromGateway adds the objects by which the gateway accepts the calls of one
-// outbound and passes them on to the service.
+// external service and passes them on to the service.
 func routeFromGateway(e *plan.ExternalService, out output) {
 	o := e.Own
 	add := func(id resource.TypeID, spec proto.Message) {
@@ -130,8 +130,8 @@ func routeFromGateway(e *plan.ExternalService, out output) {
 		routes.Tcp = []*networking.TCPRoute{{Route: []*networking.RouteDestination{{Destination: destination(to)}}}}
 	}
 	entry := &networking.ServiceEntry{
-		Hosts: []string{alias}, Ports: []*networking.ServicePort{outboundPort(o)}, Location: networking.ServiceEntry_MESH_EXTERNAL,
-		Resolution: resolution(o.Spec), Endpoints: outboundEndpoints(o.Spec), ExportTo: private,
+		Hosts: []string{alias}, Ports: []*networking.ServicePort{externalServicePort(o)}, Location: networking.ServiceEntry_MESH_EXTERNAL,
+		Resolution: resolution(o.Spec), Endpoints: externalServiceEndpoints(o.Spec), ExportTo: private,
 	}
 	if len(entry.Endpoints) == 0 {
 		entry.Endpoints = []*networking.WorkloadEntry{{Address: e.Host}}
@@ -162,7 +162,7 @@ func authority(o *plan.Outbound) string {
 
 // restrictAlias returns a policy that refuses an alias to other apps. Any workload
 // that can open mutual TLS to the gateway could send the alias as server name, and
-// call with the credentials of this outbound.
+// call with the credentials of this external service.
 func restrictAlias(e *plan.ExternalService, alias string) *security.AuthorizationPolicy {
 	rule := &security.Rule{When: []*security.Condition{{Key: "connection.sni", Values: []string{alias}}}}
 	if len(e.GatewayCallers) > 0 {

@@ -13,7 +13,7 @@ import (
 // addEastWestGateway adds the Gateway through which clients on other clusters call, on the
 // east-west gateway. With AUTO_PASSTHROUGH the gateway routes a connection by its SNI,
 // outbound_.{port}_.{subset}_.{global name}, to the entry for the global name in its
-// namespace (see [plan.Entry]), and does not terminate its TLS. Each inbound has a Gateway
+// namespace (see [plan.Entry]), and does not terminate its TLS. Each service intent has a Gateway
 // of its own that exposes only the global name, so that a change does not affect other
 // services.
 func addEastWestGateway(s *plan.Service, out output) {

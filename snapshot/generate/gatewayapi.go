@@ -23,7 +23,7 @@ type gatewayRoute struct {
 	mirrored []string // the services that get copies of its calls
 }
 
-// gatewayAPIRoutes returns the routes of all listeners. It is false, and the inbound gets Istio's
+// gatewayAPIRoutes returns the routes of all listeners. It is false, and the service gets Istio's
 // objects for all of its ports, in these cases:
 //
 //   - The plan does not allow the API.
@@ -61,7 +61,7 @@ func canUseGatewayAPI(x *plan.Ingress, out output) bool {
 	return ok
 }
 
-// listenerOwner returns the inbound whose Gateway has a listener.
+// listenerOwner returns the service whose Gateway has a listener.
 func listenerOwner(x *plan.Ingress, l *plan.Listener) intent.Path {
 	if l.Port.Protocol.IsHTTP() {
 		return x.VirtualHost.Server.Owner

@@ -15,7 +15,7 @@ import (
 )
 
 // TestGatewayAPIRoutes checks which routing rules become routes of the Gateway API,
-// depending on the Istio release. If one rule can't, all routes of the inbound are in a
+// depending on the Istio release. If one rule can't, all routes of the service are in a
 // VirtualService.
 func TestGatewayAPIRoutes(t *testing.T) {
 	const blocks9 = `{"path":{"exact":"/1"}},{"path":{"exact":"/2"}},{"path":{"exact":"/3"}},{"path":{"exact":"/4"}},{"path":{"exact":"/5"}},{"path":{"exact":"/6"}},{"path":{"exact":"/7"}},{"path":{"exact":"/8"}},{"path":{"exact":"/9"}}`
@@ -125,27 +125,27 @@ func ingressRouteTypes(t *testing.T, release, protocol string, rules []string) [
 	const (
 		cluster = "/v2/cluster-providers/edge/clusters/a"
 		group   = "/v2/projects/p/composite-apps/c/v1/deployment-intent-groups/g"
-		inbound = group + "/traffic-group-intents/t/inbound-intents/"
+		service = group + "/traffic-group-intents/t/inbound-intents/"
 	)
 	version, port, _ := strings.Cut(release, " ")
 	port = cmp.Or(port, "80")
-	set := state.NewSet()
+	st := state.New()
 	for i, o := range []struct{ anchor, spec string }{
 		{cluster, `{"gateways":[{"name":"in","role":"ingress","namespace":"edge","addresses":["192.0.2.1"],"ports":{"http":` + port + `}}],"istio":{"version":"` + version + `"}}`},
 		{group, `{"namespace":"shop","gatewayApi":true,"placements":[{"app":"web","clusters":[{"clusterProvider":"edge","cluster":"a"}]}]}`},
 		{group + "/traffic-group-intents/t", `{}`},
-		{inbound + "copy", `{"app":"web","appLabel":"app=copy","serviceName":"copy","port":8080,"protocol":"HTTP"}`},
-		{inbound + "web", `{"app":"web","appLabel":"app=web","serviceName":"web","port":9000,"protocol":"` + protocol + `","externalSupport":true}`},
-		{inbound + "copy/clients/cart", `{"app":"web","appLabel":"app=cart","namespaces":[],"cidrs":[]}`},
-		{inbound + "web/clients/cart", `{"app":"web","appLabel":"app=cart","namespaces":[],"cidrs":[]}`},
+		{service + "copy", `{"app":"web","appLabel":"app=copy","serviceName":"copy","port":8080,"protocol":"HTTP"}`},
+		{service + "web", `{"app":"web","appLabel":"app=web","serviceName":"web","port":9000,"protocol":"` + protocol + `","externalSupport":true}`},
+		{service + "copy/clients/cart", `{"app":"web","appLabel":"app=cart","namespaces":[],"cidrs":[]}`},
+		{service + "web/clients/cart", `{"app":"web","appLabel":"app=cart","namespaces":[],"cidrs":[]}`},
 	} {
-		set = fleettest.PutJSON(t, set, i, o.anchor, []byte(`{"spec":`+o.spec+`}`))
+		st = fleettest.PutJSON(t, st, i, o.anchor, []byte(`{"spec":`+o.spec+`}`))
 	}
 	for i, r := range rules {
 		r = strings.Replace(r, "{", fmt.Sprintf(`{"priority":%d,`, 100-i), 1)
-		set = fleettest.PutJSON(t, set, 10+i, fmt.Sprintf("%sweb/routing-rules/r%d", inbound, i), []byte(`{"spec":`+strings.Replace(r, ",}", "}", 1)+`}`))
+		st = fleettest.PutJSON(t, st, 10+i, fmt.Sprintf("%sweb/routing-rules/r%d", service, i), []byte(`{"spec":`+strings.Replace(r, ",}", "}", 1)+`}`))
 	}
-	resources, problems := generate.Configs(plan.Build(set, set.Get(inbound+"web"), set.Get(cluster)))
+	resources, problems := generate.Configs(plan.Build(st, st.Get(service+"web"), st.Get(cluster)))
 	if len(problems) > 0 {
 		t.Errorf("problems: %v", problems)
 	}

@@ -64,7 +64,7 @@ func addGroup(g *plan.Group, out output) {
 	}
 }
 
-// addService adds the objects that a service has once, however many inbounds describe it.
+// addService adds the objects that a service has once, however many service intents describe it.
 func addService(s *plan.Service, out output) {
 	if !s.IsInMesh { // all objects are of Kubernetes' own kinds
 		addKubernetesService(s, out)
@@ -84,7 +84,7 @@ func addService(s *plan.Service, out output) {
 	}
 }
 
-// addInbound adds the policies and exposures of one inbound.
+// addService adds the policies and exposures of one service.
 func addInbound(in *plan.Inbound, out output) {
 	if in.MutualTLS != nil {
 		addPeerAuthentication(in, out)

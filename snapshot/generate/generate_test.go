@@ -35,14 +35,14 @@ func TestGolden(t *testing.T) {
 	for _, in := range cases {
 		dir := filepath.Dir(in)
 		t.Run(filepath.Base(dir), func(t *testing.T) {
-			set := fleettest.ReadFleet(t, in)
-			checkFleet(t, set)
+			st := fleettest.ReadFleet(t, in)
+			checkFleet(t, st)
 			got := map[string]string{}
-			if text := allWarnings(set); text != "" {
+			if text := allWarnings(st); text != "" {
 				got[filepath.Join(dir, "out.warnings")] = text
 			}
-			for cluster := range set.List(intent.KindCluster, "") {
-				manifests, problems := clusterGolden(t, set, cluster)
+			for cluster := range st.List(intent.KindCluster, "") {
+				manifests, problems := clusterGolden(t, st, cluster)
 				name := filepath.Join(dir, "out."+cluster.Path.Segment(2)+"."+cluster.Path.Segment(4))
 				if manifests != "" {
 					got[name+".yaml"] = manifests
@@ -62,19 +62,19 @@ func TestGolden(t *testing.T) {
 }
 
 // allUnits lists all units.
-func allUnits(set *state.Set) []*intent.Object {
+func allUnits(st *state.State) []*intent.Object {
 	var units []*intent.Object
 	for _, kind := range plan.UnitKinds {
-		units = slices.AppendSeq(units, set.List(kind, ""))
+		units = slices.AppendSeq(units, st.List(kind, ""))
 	}
 	return units
 }
 
 // clusterObjects returns all objects and problems of a cluster.
-func clusterObjects(set *state.Set, cluster *intent.Object) (resources []resource.Config, problems []plan.Problem) {
-	for _, unit := range allUnits(set) {
-		if slices.Contains(plan.UnitClusters(set, unit), cluster.Path) {
-			r, p := generate.Configs(plan.Build(set, unit, cluster))
+func clusterObjects(st *state.State, cluster *intent.Object) (resources []resource.Config, problems []plan.Problem) {
+	for _, unit := range allUnits(st) {
+		if slices.Contains(plan.UnitClusters(st, unit), cluster.Path) {
+			r, p := generate.Configs(plan.Build(st, unit, cluster))
 			resources, problems = append(resources, r...), append(problems, p...)
 		}
 	}
@@ -82,9 +82,9 @@ func clusterObjects(set *state.Set, cluster *intent.Object) (resources []resourc
 }
 
 // clusterGolden returns the objects and problems of a cluster, as its goldens have them.
-func clusterGolden(t testing.TB, set *state.Set, cluster *intent.Object) (manifests, problems string) {
+func clusterGolden(t testing.TB, st *state.State, cluster *intent.Object) (manifests, problems string) {
 	t.Helper()
-	resources, found := clusterObjects(set, cluster)
+	resources, found := clusterObjects(st, cluster)
 	var docs []string
 	for _, manifest := range manifestsOf(t, resources) {
 		text, err := yaml.Marshal(manifest)
@@ -127,9 +127,9 @@ func manifestsOf(t testing.TB, resources []resource.Config) []map[string]any {
 }
 
 // allWarnings returns the warnings about all units, as a golden has them.
-func allWarnings(set *state.Set) (text string) {
-	for _, unit := range allUnits(set) {
-		for _, w := range lint.UnitWarnings(set, unit) {
+func allWarnings(st *state.State) (text string) {
+	for _, unit := range allUnits(st) {
+		for _, w := range lint.UnitWarnings(st, unit) {
 			text += fmt.Sprintf("%s: %s\n", w.Intent, w.Message)
 		}
 	}
@@ -174,16 +174,16 @@ func TestAnnotationsAreLimited(t *testing.T) {
 	tg := group + "/traffic-group-intents/" + intent.Path(long)
 	in := tg + "/inbound-intents/" + intent.Path(long)
 	m := fleettest.Fleet(t, 2)
-	m.MustApply(t, fleettest.PutOp(t, group, fleettest.GroupSpec("long", 0, 1)), fleettest.PutOp(t, tg, &intent.TrafficGroupSpec{}), fleettest.PutOp(t, in, fleettest.InboundSpec(0)))
+	m.MustApply(t, fleettest.PutOp(t, group, fleettest.GroupSpec("long", 0, 1)), fleettest.PutOp(t, tg, &intent.TrafficGroupSpec{}), fleettest.PutOp(t, in, fleettest.ServiceSpec(0)))
 	var ops []intent.Op
 	for i := range clients {
 		ops = append(ops, fleettest.PutOp(t, in+"/clients/"+intent.Path(fmt.Sprint("c", i)), fleettest.ClientSpec()))
 	}
 	m.MustApply(t, ops...)
-	set := m.Set()
+	st := m.State()
 	mostOrigins := 0
-	for _, cluster := range plan.UnitClusters(set, set.Get(in)) {
-		resources, problems := generate.Configs(plan.Build(set, set.Get(in), set.Get(cluster)))
+	for _, cluster := range plan.UnitClusters(st, st.Get(in)) {
+		resources, problems := generate.Configs(plan.Build(st, st.Get(in), st.Get(cluster)))
 		if len(problems) > 0 {
 			t.Error(problems)
 		}

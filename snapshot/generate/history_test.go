@@ -28,12 +28,12 @@ func TestHistories(t *testing.T) {
 			for range 10 {
 				edited, pruned, fresh := newFleet().Store, newFleet().Store, fleettest.NewMemoryStore()
 				editAtRandom(edited, newFleet().Writes, roll)
-				documents := documentsOf(t, edited.Set())
+				documents := documentsOf(t, edited.State())
 				fresh.MustApply(t, documents...)
 				applyWithPrune(t, pruned, documents)
-				for name, other := range map[string]*state.Set{"new": fresh.Set(), "pruned": pruned.Set()} {
-					for cluster := range edited.Set().List(intent.KindCluster, "") {
-						if diff := cmp.Diff(withoutVIPs(t, edited.Set(), cluster), withoutVIPs(t, other, cluster)); diff != "" {
+				for name, other := range map[string]*state.State{"new": fresh.State(), "pruned": pruned.State()} {
+					for cluster := range edited.State().List(intent.KindCluster, "") {
+						if diff := cmp.Diff(withoutVIPs(t, edited.State(), cluster), withoutVIPs(t, other, cluster)); diff != "" {
 							t.Fatalf("%s has other objects in a %s store (-edited +%[2]s):\n%s", cluster.Path, name, diff)
 						}
 					}
@@ -45,13 +45,13 @@ func TestHistories(t *testing.T) {
 
 // editAtRandom mixes some writes of another fleet with deletions. The store refuses some of both.
 func editAtRandom(store *fleettest.MemoryStore, writes []intent.Op, roll fleettest.Dice) {
-	kinds := []intent.Kind{intent.KindAccessPoint, intent.KindAccessPoint, intent.KindAccessPoint, intent.KindClient, intent.KindClient, intent.KindInbound, intent.KindCluster}
+	kinds := []intent.Kind{intent.KindAccessPoint, intent.KindAccessPoint, intent.KindAccessPoint, intent.KindClient, intent.KindClient, intent.KindService, intent.KindCluster}
 	for range 40 {
 		op := writes[roll("write", len(writes))]
-		if all := slices.Collect(store.Set().List(kinds[roll("kind", len(kinds))], "")); len(all) > 0 && roll("delete", 3) == 0 {
+		if all := slices.Collect(store.State().List(kinds[roll("kind", len(kinds))], "")); len(all) > 0 && roll("delete", 3) == 0 {
 			op = fleettest.RemoveOp(all[roll("object", len(all))].Path)
 		}
-		next, _, err := rules.Apply(store.Set(), rules.Command{Kind: rules.Transact, Ops: []intent.Op{op}})
+		next, _, err := rules.Apply(store.State(), rules.Command{Kind: rules.Transact, Ops: []intent.Op{op}})
 		if err == nil && !needsCleanup(next) {
 			_ = store.Apply(op)
 		}
@@ -59,19 +59,19 @@ func editAtRandom(store *fleettest.MemoryStore, writes []intent.Op, roll fleette
 }
 
 // needsCleanup reports whether a write of a cluster has left intents that a new store would reject.
-func needsCleanup(set *state.Set) bool {
-	for o := range set.Exported() {
-		if len(set.Conflicts(o))+len(set.MissingClusters(o)) > 0 {
+func needsCleanup(st *state.State) bool {
+	for o := range st.Exported() {
+		if len(st.Conflicts(o))+len(st.MissingClusters(o)) > 0 {
 			return true
 		}
 	}
 	return false
 }
 
-// documentsOf returns a write for each object of a Set, with only the content that users can read.
-func documentsOf(t *testing.T, set *state.Set) (ops []intent.Op) {
+// documentsOf returns a write for each object of a State, with only the content that users can read.
+func documentsOf(t *testing.T, st *state.State) (ops []intent.Op) {
 	t.Helper()
-	for o := range set.Exported() {
+	for o := range st.Exported() {
 		text, err := json.Marshal(o)
 		if err != nil {
 			t.Fatal(err)
@@ -90,14 +90,14 @@ func documentsOf(t *testing.T, set *state.Set) (ops []intent.Op) {
 func applyWithPrune(t *testing.T, store *fleettest.MemoryStore, documents []intent.Op) {
 	t.Helper()
 	ops := slices.Clone(documents)
-	for _, o := range slices.Backward(slices.Collect(store.Set().Exported())) {
+	for _, o := range slices.Backward(slices.Collect(store.State().Exported())) {
 		if !slices.ContainsFunc(documents, func(op intent.Op) bool { return op.Path == o.Path }) {
 			ops = append(ops, fleettest.RemoveOp(o.Path))
 		}
 	}
-	var refusal *intent.Error
-	if err := store.Apply(ops...); errors.As(err, &refusal) && store.Set().Get(refusal.Path) != nil {
-		if store.Apply(fleettest.RemoveOp(refusal.Path)) != nil { // others refer to it
+	var rejection *intent.Error
+	if err := store.Apply(ops...); errors.As(err, &rejection) && store.State().Get(rejection.Path) != nil {
+		if store.Apply(fleettest.RemoveOp(rejection.Path)) != nil { // others refer to it
 			store.MustApply(t, fleettest.RemoveOp(fleettest.GroupPath(0)), fleettest.RemoveOp(fleettest.GroupPath(1)))
 		}
 		applyWithPrune(t, store, documents)

@@ -45,10 +45,10 @@ func addIstioIngress(x *plan.Ingress, out output) {
 			name, hosts := out.name(role), []string{x.Host}
 			if l.Port.Protocol.IsHTTP() {
 				name, hosts = sharedGatewayName(x, &l, role), x.VirtualHost.Server.Hosts
-				origins[name] = x.VirtualHost.Server.Inbounds
+				origins[name] = x.VirtualHost.Server.Services
 			}
 			if route.Gateways = append(route.Gateways, g.Namespace+"/"+name); len(hosts) == 0 {
-				continue // another inbound generates the server
+				continue // another service generates the server
 			}
 			if gateways[name] == nil {
 				gateways[name] = &networking.Gateway{Selector: g.Selector}
@@ -68,7 +68,7 @@ func addIstioIngress(x *plan.Ingress, out output) {
 
 // sharedGatewayName returns the name of the Gateway with the server of an HTTP listener. Open
 // connections lose their routes when the name of an HTTPS server changes, so it follows the Secret:
-// that of a credentialName outlives the inbounds, and a generated one belongs to the server's owner.
+// that of a credentialName outlives the services, and a generated one belongs to the server's owner.
 func sharedGatewayName(x *plan.Ingress, l *plan.Listener, role naming.Role) string {
 	if l.IsTerminated() && !strings.HasPrefix(x.Credential, naming.Prefix) {
 		return naming.ForSecret(x.Credential, role)
@@ -168,7 +168,7 @@ func ingressRoutes(x *plan.Ingress, g *intent.Gateway) *networking.VirtualServic
 	spec := &networking.VirtualService{}
 	for _, e := range x.Listeners {
 		switch {
-		case e.Port.Protocol.IsHTTP(): // there is only one such port, see [intent.InboundSpec.Exposures]
+		case e.Port.Protocol.IsHTTP(): // there is only one such port, see [intent.MergeServiceSpecs.Exposures]
 			spec.Http = virtualHostRoutes(x.VirtualHost, &e)
 		case e.IsPassthrough():
 			route := &networking.TLSRoute{Route: routeDestinations(e.Destinations)}
@@ -187,7 +187,7 @@ func ingressRoutes(x *plan.Ingress, g *intent.Gateway) *networking.VirtualServic
 	return spec
 }
 
-// virtualHostRoutes returns the routes of an HTTP listener, limited to the inbound's paths. The limit
+// virtualHostRoutes returns the routes of an HTTP listener, limited to the service's paths. The limit
 // is on the header :path, because the routing rules need uri for their own matches and rewrites.
 func virtualHostRoutes(h *plan.VirtualHost, l *plan.Listener) []*networking.HTTPRoute {
 	routes := httpRoutes(l.HTTP)

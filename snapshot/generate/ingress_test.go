@@ -37,7 +37,7 @@ func checkIngress(t testing.TB, resources []resource.Config) {
 	}
 	for _, r := range resources {
 		spec, ok := r.Spec.(*networking.Gateway)
-		if !ok || r.Origins[0].Inbound() == "" || spec.Servers[0].GetTls().GetMode() == networking.ServerTLSSettings_AUTO_PASSTHROUGH {
+		if !ok || r.Origins[0].Service() == "" || spec.Servers[0].GetTls().GetMode() == networking.ServerTLSSettings_AUTO_PASSTHROUGH {
 			continue
 		}
 		var bound []*networking.VirtualService
@@ -94,18 +94,18 @@ func hasRoute(spec *networking.VirtualService, server *networking.Server) bool {
 
 // TestKeyStaysInSecret checks that a private key is only in the Secret, as PEM.
 func TestKeyStaysInSecret(t *testing.T) {
-	set := fleettest.ReadFleet(t, "testdata/external-mutual/in.yaml")
-	cluster := set.Get("/v2/cluster-providers/edge/clusters/a")
-	manifests, problems := clusterGolden(t, set, cluster)
-	var inbound *intent.InboundSpec
-	for o := range set.List(intent.KindInbound, "") {
-		inbound = o.Spec.(*intent.InboundSpec)
+	st := fleettest.ReadFleet(t, "testdata/external-mutual/in.yaml")
+	cluster := st.Get("/v2/cluster-providers/edge/clusters/a")
+	manifests, problems := clusterGolden(t, st, cluster)
+	var service *intent.ServiceSpec
+	for o := range st.List(intent.KindService, "") {
+		service = o.Spec.(*intent.ServiceSpec)
 	}
-	key := inbound.External.ExternalCerts.ServicePrivateKey
+	key := service.External.ExternalCerts.ServicePrivateKey
 	if n := strings.Count(manifests, key); n != 1 || strings.Contains(problems, key) {
 		t.Errorf("the key is there %d times, want once; problems: %s", n, problems)
 	}
-	resources, _ := clusterObjects(set, cluster)
+	resources, _ := clusterObjects(st, cluster)
 	data := resources[slices.IndexFunc(resources, func(r resource.Config) bool { return r.Type.ID == resource.Secret })]
 	fields := manifestsOf(t, []resource.Config{data})[0]["data"].(map[string]any)
 	if diff := cmp.Diff([]string{"ca.crt", "tls.crt", "tls.key"}, slices.Sorted(maps.Keys(fields))); diff != "" {
@@ -123,19 +123,19 @@ func TestKeyStaysInSecret(t *testing.T) {
 // the service accepts tokens. TCP ports are closed to them then, because TCP has no
 // tokens.
 func TestExternalTokens(t *testing.T) {
-	set := fleettest.ReadFleet(t, "testdata/external-authorization/in.yaml")
-	var inbound intent.Object
-	for o := range set.List(intent.KindInbound, "") {
-		inbound = *o
+	st := fleettest.ReadFleet(t, "testdata/external-authorization/in.yaml")
+	var service intent.Object
+	for o := range st.List(intent.KindService, "") {
+		service = *o
 	}
-	spec := *inbound.Spec.(*intent.InboundSpec)
+	spec := *service.Spec.(*intent.ServiceSpec)
 	spec.JWT = []intent.JWTRule{{Issuer: "https://two.example", JWKSURI: "https://two.example/keys"}, {Issuer: "one", JWKS: `{"keys":[{}]}`}}
-	inbound.Spec = &spec
-	set = fleettest.MustTransact(t, set, fleettest.Epoch, intent.Op{Method: intent.Put, Path: inbound.Path, Object: &inbound})
-	resources, problems := clusterObjects(set, set.Get("/v2/cluster-providers/edge/clusters/a"))
+	service.Spec = &spec
+	st = fleettest.MustTransact(t, st, fleettest.Epoch, intent.Op{Method: intent.Put, Path: service.Path, Object: &service})
+	resources, problems := clusterObjects(st, st.Get("/v2/cluster-providers/edge/clusters/a"))
 	var got *security.AuthorizationPolicy
 	for _, r := range resources {
-		if r.Type.ID == resource.AuthorizationPolicy && r.Name == naming.Object(inbound.Path, naming.External) {
+		if r.Type.ID == resource.AuthorizationPolicy && r.Name == naming.Object(service.Path, naming.External) {
 			got = r.Spec.(*security.AuthorizationPolicy)
 		}
 	}

@@ -16,13 +16,13 @@ import (
 )
 
 // checkFleet checks the invariants of every fleet: Istio accepts each object, no two
-// objects of a cluster have the same name, the same Set gives the same bytes, each object
+// objects of a cluster have the same name, the same State gives the same bytes, each object
 // names its intents, every reference leads to something, no call leaves its scope, and east-west gateways accept
 // every SNI that clients send.
-func checkFleet(t testing.TB, set *state.Set) {
+func checkFleet(t testing.TB, st *state.State) {
 	t.Helper()
-	f := newGeneratedFleet(set)
-	for cluster := range set.List(intent.KindCluster, "") {
+	f := newGeneratedFleet(st)
+	for cluster := range st.List(intent.KindCluster, "") {
 		f.checkObjects(t, cluster)
 		f.checkSNIs(t, cluster)
 		f.checkScopes(t, cluster)
@@ -30,12 +30,12 @@ func checkFleet(t testing.TB, set *state.Set) {
 		f.checkKinds(t, cluster)
 		f.checkAmbient(t, cluster)
 	}
-	checkVariants(t, set)
+	checkClasses(t, st)
 }
 
 // generatedFleet holds the objects of all clusters of a fleet.
 type generatedFleet struct {
-	set      *state.Set
+	state    *state.State
 	objects  map[intent.Path][]resource.Config
 	services map[intent.Path][]string // Kubernetes names of the services that run there
 	gateways map[string]remoteGateway // east-west, by address
@@ -48,17 +48,17 @@ type remoteGateway struct {
 }
 
 // newGeneratedFleet generates the objects of all clusters.
-func newGeneratedFleet(set *state.Set) *generatedFleet {
-	f := &generatedFleet{set: set, objects: map[intent.Path][]resource.Config{}, services: map[intent.Path][]string{}, gateways: map[string]remoteGateway{}}
-	for in := range set.List(intent.KindInbound, "") {
-		for _, cluster := range set.ServerClusters(in) {
-			domain := set.Get(cluster).Spec.(*intent.ClusterSpec).ClusterDomain
-			name := in.Spec.(*intent.InboundSpec).ServiceName + "." + set.Namespace(in.Path) + ".svc." + domain
+func newGeneratedFleet(st *state.State) *generatedFleet {
+	f := &generatedFleet{state: st, objects: map[intent.Path][]resource.Config{}, services: map[intent.Path][]string{}, gateways: map[string]remoteGateway{}}
+	for in := range st.List(intent.KindService, "") {
+		for _, cluster := range st.ServerClusters(in) {
+			domain := st.Get(cluster).Spec.(*intent.ClusterSpec).ClusterDomain
+			name := in.Spec.(*intent.ServiceSpec).ServiceName + "." + st.Namespace(in.Path) + ".svc." + domain
 			f.services[cluster] = append(f.services[cluster], name)
 		}
 	}
-	for cluster := range set.List(intent.KindCluster, "") {
-		f.objects[cluster.Path], _ = clusterObjects(set, cluster)
+	for cluster := range st.List(intent.KindCluster, "") {
+		f.objects[cluster.Path], _ = clusterObjects(st, cluster)
 		for _, g := range cluster.Spec.(*intent.ClusterSpec).GatewaysOf(intent.EastWest) {
 			for _, address := range g.Addresses {
 				f.gateways[address] = remoteGateway{cluster, *g}
@@ -85,7 +85,7 @@ func specsOf[S any](f *generatedFleet, cluster intent.Path) iter.Seq2[*resource.
 // checkObjects checks each object by itself.
 func (f *generatedFleet) checkObjects(t testing.TB, cluster *intent.Object) {
 	t.Helper()
-	again, _ := clusterObjects(f.set, cluster)
+	again, _ := clusterObjects(f.state, cluster)
 	if len(again) != len(f.objects[cluster.Path]) {
 		t.Fatalf("%s gets %d objects, then %d, from the same intents", cluster.Path, len(f.objects[cluster.Path]), len(again))
 	}
@@ -106,7 +106,7 @@ func (f *generatedFleet) checkObjects(t testing.TB, cluster *intent.Object) {
 			t.Errorf("%s on %s lacks a label, an annotation, an origin, a namespace or a time: %+v", key, cluster.Path, r)
 		}
 		for _, origin := range r.Origins {
-			if f.set.Get(origin) == nil {
+			if f.state.Get(origin) == nil {
 				t.Errorf("%s on %s has the origin %s, which does not exist", key, cluster.Path, origin)
 			}
 		}
@@ -156,8 +156,8 @@ func (f *generatedFleet) checkKinds(t testing.TB, cluster *intent.Object) {
 	resources := f.objects[cluster.Path]
 	checkIngress(t, resources)
 	for r, spec := range specsOf[*networking.ServiceEntry](f, cluster.Path) {
-		if f.set.Get(r.Origins[0]).Kind() == intent.KindOutbound {
-			checkExternalService(t, f.set, resources, r, spec)
+		if f.state.Get(r.Origins[0]).Kind() == intent.KindExternalService {
+			checkExternalService(t, f.state, resources, r, spec)
 		}
 	}
 	for r, spec := range specsOf[*networking.VirtualService](f, cluster.Path) {
@@ -167,14 +167,14 @@ func (f *generatedFleet) checkKinds(t testing.TB, cluster *intent.Object) {
 		checkSidecar(t, r.Namespace, spec, resources)
 	}
 	for i := range resources {
-		if in := f.set.Get(resources[i].Origins[0].Inbound()); in != nil {
-			checkInbound(t, in.Spec.(*intent.InboundSpec), &resources[i])
+		if in := f.state.Get(resources[i].Origins[0].Service()); in != nil {
+			checkService(t, in.Spec.(*intent.ServiceSpec), &resources[i])
 		}
 	}
 }
 
-// checkInbound checks that a service without a mesh gets none of Istio's objects.
-func checkInbound(t testing.TB, spec *intent.InboundSpec, r *resource.Config) {
+// checkService checks that a service without a mesh gets none of Istio's objects.
+func checkService(t testing.TB, spec *intent.ServiceSpec, r *resource.Config) {
 	t.Helper()
 	if !spec.IsInMesh() && r.Type.IsXDS() {
 		t.Errorf("%s %s is an object of Istio for a service without a mesh", r.Type.Kind, r.Name)

@@ -22,14 +22,14 @@ func TestNetworkPolicyAdmitsIngressGateway(t *testing.T) {
 	record := fleettest.ClusterSpec(0)
 	record.Gateways = []intent.Gateway{{Name: "in", Role: intent.Ingress, Namespace: "edge", Selector: map[string]string{"istio": "in"}}}
 	m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(0), record), fleettest.PutOp(t, fleettest.GroupPath(0), fleettest.GroupSpec("shop", 0, 0)), fleettest.PutOp(t, fleettest.GroupPath(0)+"/traffic-group-intents/tg", &intent.TrafficGroupSpec{}))
-	spec := fleettest.InboundSpec(0)
+	spec := fleettest.ServiceSpec(0)
 	spec.Management, spec.Authorization = &intent.Management{SidecarProxy: "no"}, intent.AuthorizeClients
-	op := fleettest.PutOp(t, fleettest.InboundPath(0, 0), spec)
-	op.Object.Spec.(*intent.InboundSpec).ExternalSupport = true
-	client := fleettest.InboundPath(0, 0) + "/clients/c"
+	op := fleettest.PutOp(t, fleettest.ServicePath(0, 0), spec)
+	op.Object.Spec.(*intent.ServiceSpec).ExternalSupport = true
+	client := fleettest.ServicePath(0, 0) + "/clients/c"
 	m.MustApply(t, op, fleettest.PutOp(t, client, fleettest.ClientSpec()))
 	m.MustApply(t, fleettest.RemoveOp(client))
-	resources, _ := generate.Configs(plan.Build(m.Set(), m.Set().Get(fleettest.InboundPath(0, 0)), m.Set().Get(fleettest.ClusterPath(0))))
+	resources, _ := generate.Configs(plan.Build(m.State(), m.State().Get(fleettest.ServicePath(0, 0)), m.State().Get(fleettest.ClusterPath(0))))
 	i := slices.IndexFunc(resources, func(r resource.Config) bool { return r.Type.ID == resource.NetworkPolicy })
 	if i < 0 {
 		t.Fatal("there is no NetworkPolicy")

@@ -167,13 +167,13 @@ func TestPromises(t *testing.T) {
 // promised objects.
 func checkPromises(t *testing.T, name, protocol string, promises []string) {
 	t.Helper()
-	set := fleettest.ReadFleet(t, "testdata/"+name+"/in.yaml")
-	if used := protocolsOf(set); len(used) > 0 && !slices.Contains(used, protocol) {
+	st := fleettest.ReadFleet(t, "testdata/"+name+"/in.yaml")
+	if used := protocolsOf(st); len(used) > 0 && !slices.Contains(used, protocol) {
 		t.Errorf("%s uses %q, not %s", name, used, protocol)
 	}
 	var all []resource.Config
-	for cluster := range set.List(intent.KindCluster, "") {
-		resources, _ := clusterObjects(set, cluster)
+	for cluster := range st.List(intent.KindCluster, "") {
+		resources, _ := clusterObjects(st, cluster)
 		all = append(all, resources...)
 	}
 	for _, p := range promises {
@@ -186,7 +186,7 @@ func checkPromises(t *testing.T, name, protocol string, promises []string) {
 
 // protocolsOf lists the protocols of a fleet's services. Protocols for which the same is
 // generated count as one.
-func protocolsOf(set *state.Set) []string {
+func protocolsOf(st *state.State) []string {
 	var out []string
 	add := func(p intent.Protocol) {
 		switch {
@@ -197,13 +197,13 @@ func protocolsOf(set *state.Set) []string {
 		}
 		out = append(out, string(p))
 	}
-	for o := range set.List(intent.KindInbound, "") {
-		for _, port := range o.Spec.(*intent.InboundSpec).AllPorts() {
+	for o := range st.List(intent.KindService, "") {
+		for _, port := range o.Spec.(*intent.ServiceSpec).AllPorts() {
 			add(port.Protocol)
 		}
 	}
-	for o := range set.List(intent.KindOutbound, "") {
-		add(o.Spec.(*intent.OutboundSpec).Protocol)
+	for o := range st.List(intent.KindExternalService, "") {
+		add(o.Spec.(*intent.ExternalServiceSpec).Protocol)
 	}
 	return out
 }

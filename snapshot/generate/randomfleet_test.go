@@ -23,7 +23,7 @@ func TestSmallFleets(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		tb := rapidTB{t, rt}
 		d := fleettest.RandomFleet(tb, fleettest.RapidDice(rt), fleettest.FleetSize{Clusters: 4, Groups: 2, PerGroup: 2, Namespaces: 2}, fleettest.NewTally())
-		checkFleet(tb, d.Store.Set())
+		checkFleet(tb, d.Store.State())
 	})
 }
 
@@ -47,13 +47,13 @@ func TestRandomFleets(t *testing.T) {
 		t.Run(fmt.Sprint("fleet-seed=", seed), func(t *testing.T) {
 			roll := fleettest.SeededDice(seed)
 			d := fleettest.RandomFleet(t, roll, fleettest.FleetSize{Clusters: 24, Groups: 8, PerGroup: 10, Namespaces: 4}, tally)
-			set := d.Store.Set()
-			if n := countIntents(set); n < 200 {
+			st := d.Store.State()
+			if n := countIntents(st); n < 200 {
 				t.Errorf("the fleet has %d intents, want 200 at least", n)
 			}
-			checkFleet(t, set)
+			checkFleet(t, st)
 			checkOrderOfWrites(t, d, roll)
-			deleted += checkDeletedInbound(t, d)
+			deleted += checkDeletedService(t, d)
 		})
 	}
 	if len(seeds) > 1 {
@@ -65,11 +65,11 @@ func TestRandomFleets(t *testing.T) {
 }
 
 // countIntents counts the intents below traffic groups.
-func countIntents(set *state.Set) int {
+func countIntents(st *state.State) int {
 	n := 0
 	for _, kind := range intent.Kinds {
 		if kind != intent.KindCluster && kind != intent.KindGroup && kind != intent.KindTrafficGroup {
-			n += set.Len(kind)
+			n += st.Len(kind)
 		}
 	}
 	return n
@@ -96,26 +96,26 @@ func checkOrderOfWrites(t *testing.T, d *fleettest.FleetBuilder, roll fleettest.
 		}
 		pending = later
 	}
-	for cluster := range d.Store.Set().List(intent.KindCluster, "") {
-		want, got := withoutVIPs(t, d.Store.Set(), cluster), withoutVIPs(t, other.Set(), cluster)
+	for cluster := range d.Store.State().List(intent.KindCluster, "") {
+		want, got := withoutVIPs(t, d.Store.State(), cluster), withoutVIPs(t, other.State(), cluster)
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Errorf("cluster %s has different objects after the same writes in another order (-first +other):\n%s", cluster.Path, diff)
 		}
 	}
 }
 
-// checkDeletedInbound deletes one of several inbounds that describe a service. Then every
-// cluster must have the objects that it would have if that inbound had never been there. It leaves out
-// inbounds that limit the callers outside the mesh, because the others take that over, and returns how many
-// inbounds it deleted.
-func checkDeletedInbound(t *testing.T, d *fleettest.FleetBuilder) int {
+// checkDeletedService deletes one of several service intents that describe a service. Then every
+// cluster must have the objects that it would have if that service intent had never been there. It leaves out
+// service intents that limit the callers outside the mesh, because the others take that over, and returns how many
+// service intents it deleted.
+func checkDeletedService(t *testing.T, d *fleettest.FleetBuilder) int {
 	t.Helper()
-	set := d.Store.Set()
-	for in := range set.List(intent.KindInbound, "") {
-		if len(set.InboundsOfService(in)) == 1 || set.ListsAddresses(in) {
+	st := d.Store.State()
+	for in := range st.List(intent.KindService, "") {
+		if len(st.IntentsOfService(in)) == 1 || st.ListsAddresses(in) {
 			continue
 		}
-		after, _, err := rules.Apply(set, rules.Command{Kind: rules.Transact, Ops: []intent.Op{fleettest.RemoveOp(in.Path)}})
+		after, _, err := rules.Apply(st, rules.Command{Kind: rules.Transact, Ops: []intent.Op{fleettest.RemoveOp(in.Path)}})
 		if err != nil {
 			continue // a routing rule mirrors calls to it
 		}
@@ -125,8 +125,8 @@ func checkDeletedInbound(t *testing.T, d *fleettest.FleetBuilder) int {
 				never.MustApply(t, op)
 			}
 		}
-		for _, cluster := range plan.UnitClusters(set, in) {
-			want, got := withoutVIPs(t, never.Set(), set.Get(cluster)), withoutVIPs(t, after, set.Get(cluster))
+		for _, cluster := range plan.UnitClusters(st, in) {
+			want, got := withoutVIPs(t, never.State(), st.Get(cluster)), withoutVIPs(t, after, st.Get(cluster))
 			if diff := cmp.Diff(want, got); diff != "" {
 				t.Errorf("%s after the deletion of %s (-never there +deleted):\n%s", cluster, in.Path, diff)
 			}
@@ -138,17 +138,17 @@ func checkDeletedInbound(t *testing.T, d *fleettest.FleetBuilder) int {
 
 // withoutVIPs returns the objects and problems of a cluster, with names instead of virtual
 // addresses.
-func withoutVIPs(t *testing.T, set *state.Set, cluster *intent.Object) []string {
+func withoutVIPs(t *testing.T, st *state.State, cluster *intent.Object) []string {
 	t.Helper()
 	hosts := map[string]string{}
-	for o := range set.Exported() {
-		host := set.HostWithVIP(o)
-		hosts[set.VIP(host).V4.String()] = "v4 of " + host
-		hosts[set.VIP(host).V6.String()] = "v6 of " + host
-		hosts[set.InstanceVIP(host).V4.String()] = "v4 of the instances of " + host
-		hosts[set.InstanceVIP(host).V6.String()] = "v6 of the instances of " + host
+	for o := range st.Exported() {
+		host := st.HostWithVIP(o)
+		hosts[st.VIP(host).V4.String()] = "v4 of " + host
+		hosts[st.VIP(host).V6.String()] = "v6 of " + host
+		hosts[st.InstanceVIP(host).V4.String()] = "v4 of the instances of " + host
+		hosts[st.InstanceVIP(host).V6.String()] = "v6 of the instances of " + host
 	}
-	resources, problems := clusterObjects(set, set.Get(cluster.Path))
+	resources, problems := clusterObjects(st, st.Get(cluster.Path))
 	var out []string
 	for _, manifest := range manifestsOf(t, resources) {
 		text, err := json.Marshal(manifest)

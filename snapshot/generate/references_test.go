@@ -110,14 +110,14 @@ func (f *generatedFleet) checkSelector(cluster *intent.Object, r *resource.Confi
 	}
 	for _, origin := range r.Origins {
 		var label string
-		switch spec := f.set.Get(origin).Spec.(type) {
-		case *intent.InboundSpec:
+		switch spec := f.state.Get(origin).Spec.(type) {
+		case *intent.ServiceSpec:
 			label = spec.AppLabel
-		case *intent.OutboundSpec:
+		case *intent.ExternalServiceSpec:
 			label = spec.AppLabel
 		}
 		key, value := intent.SplitLabel(label)
-		if key != "" && maps.Equal(labels, map[string]string{key: value}) && r.Namespace == f.set.Namespace(origin) {
+		if key != "" && maps.Equal(labels, map[string]string{key: value}) && r.Namespace == f.state.Namespace(origin) {
 			return
 		}
 	}
@@ -203,7 +203,7 @@ func (f *generatedFleet) knowsHost(cluster intent.Path, namespace, host string, 
 	if slices.Contains(f.services[cluster], host) {
 		return true
 	}
-	for _, g := range f.set.Get(cluster).Spec.(*intent.ClusterSpec).Gateways {
+	for _, g := range f.state.Get(cluster).Spec.(*intent.ClusterSpec).Gateways {
 		if strings.HasPrefix(host, g.Name+"."+g.Namespace+".svc.") {
 			return true // its own Service
 		}

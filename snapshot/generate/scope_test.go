@@ -14,9 +14,9 @@ import (
 // to other clusters only if one of them may call it here.
 func (f *generatedFleet) checkScopes(t testing.TB, cluster *intent.Object) {
 	t.Helper()
-	for _, path := range plan.ClusterUnits(f.set, cluster.Path) {
-		in := f.set.Get(path)
-		s := plan.Build(f.set, in, cluster).Service
+	for _, path := range plan.ClusterUnits(f.state, cluster.Path) {
+		in := f.state.Get(path)
+		s := plan.Build(f.state, in, cluster).Service
 		if s == nil {
 			continue
 		}
@@ -25,41 +25,41 @@ func (f *generatedFleet) checkScopes(t testing.TB, cluster *intent.Object) {
 			endpoints = append(endpoints, instance.Entries[0].Endpoints...)
 		}
 		for _, e := range endpoints {
-			if !f.set.Reach(in).CanReach(cluster.Path, e.Cluster) {
+			if !f.state.Visibility(in).CanReach(cluster.Path, e.Cluster) {
 				t.Errorf("%s leads from %s to %s, which is out of scope", path, cluster.Path, e.Cluster)
 			}
 		}
-		if s.EastWestGateway != nil && !hasRemoteCaller(f.set, in, cluster.Path) {
+		if s.EastWestGateway != nil && !hasRemoteCaller(f.state, in, cluster.Path) {
 			t.Errorf("%s exposes %s, which no other cluster may call there", cluster.Path, path)
 		}
 	}
 }
 
 // hasRemoteCaller reports whether a client or an ingress gateway on another cluster has an instance in its scope.
-func hasRemoteCaller(set *state.Set, inbound *intent.Object, server intent.Path) bool {
+func hasRemoteCaller(st *state.State, service *intent.Object, server intent.Path) bool {
 	var callers []intent.Path
-	for _, in := range set.InboundsOfService(inbound) {
-		if set.ExternalHost(in) != "" {
-			callers = append(callers, set.ServerClusters(in)...)
+	for _, in := range st.IntentsOfService(service) {
+		if st.ExternalHost(in) != "" {
+			callers = append(callers, st.ServerClusters(in)...)
 		}
-		for client := range set.List(intent.KindClient, in.Path) {
-			callers = append(callers, set.ClientClusters(client)...)
+		for client := range st.List(intent.KindClient, in.Path) {
+			callers = append(callers, st.ClientClusters(client)...)
 		}
 	}
-	return slices.ContainsFunc(callers, func(c intent.Path) bool { return c != server && set.Reach(inbound).CanReach(c, server) })
+	return slices.ContainsFunc(callers, func(c intent.Path) bool { return c != server && st.Visibility(service).CanReach(c, server) })
 }
 
 // TestShopsAreAlike checks that the objects of a shop depend neither on its gateway, nor on its region, nor on the other shops.
 func TestShopsAreAlike(t *testing.T) {
 	var want string
 	for _, chain := range []fleettest.Chain{{Shops: 1}, {Shops: 3}, {Shops: 4, HasGateways: true}} {
-		set := fleettest.Shops(t, chain).Set()
-		got, problems := clusterGolden(t, set, set.Get(fleettest.ShopPath(chain.Shops-1)))
+		st := fleettest.Shops(t, chain).State()
+		got, problems := clusterGolden(t, st, st.Get(fleettest.ShopPath(chain.Shops-1)))
 		if want == "" {
 			want = got
 		}
-		if got != want || problems != "" || allWarnings(set) != "" {
-			t.Errorf("in %+v a shop has %d bytes of objects, want the same %d as alone. The problems and warnings are:\n%s%s", chain, len(got), len(want), problems, allWarnings(set))
+		if got != want || problems != "" || allWarnings(st) != "" {
+			t.Errorf("in %+v a shop has %d bytes of objects, want the same %d as alone. The problems and warnings are:\n%s%s", chain, len(got), len(want), problems, allWarnings(st))
 		}
 	}
 }

@@ -29,10 +29,10 @@ func addIngressSecrets(x *plan.Ingress, out output) {
 	}
 }
 
-// addOutboundSecret adds the Secret with an outbound's certificates, in the namespace of the
+// addExternalServiceSecret adds the Secret with an external service's certificates, in the namespace of the
 // proxy that uses them. Its type is always Opaque, because Kubernetes does not let
 // the type change when the certificates do.
-func addOutboundSecret(e *plan.ExternalService, out output) {
+func addExternalServiceSecret(e *plan.ExternalService, out output) {
 	t := e.Own.Spec.TLS
 	if !e.Own.Spec.HasCredentials() || t.CredentialName != "" {
 		return

@@ -35,7 +35,7 @@ func checkSidecar(t testing.TB, namespace string, spec *networking.Sidecar, reso
 			at = "./"
 		}
 		forClients := slices.ContainsFunc(r.Origins, func(p intent.Path) bool {
-			return slices.Contains([]intent.Kind{intent.KindClient, intent.KindOutbound, intent.KindIstioResource}, p.Kind())
+			return slices.Contains([]intent.Kind{intent.KindClient, intent.KindExternalService, intent.KindIstioResource}, p.Kind())
 		})
 		for _, host := range hosts {
 			isListed := slices.ContainsFunc(spec.Egress[0].Hosts, func(h string) bool {

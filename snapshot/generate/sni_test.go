@@ -50,7 +50,7 @@ func (f *generatedFleet) checkSNIs(t testing.TB, cluster *intent.Object) {
 					t.Errorf("%s on %s sends a gateway an SNI that it can't forward: %s", nameOf(r), cluster.Path, reason)
 				}
 				for _, sent := range f.sentSNIs(entry, host, rule, ep) {
-					if reason := f.refusalReason(to, sent, ep.Ports[portName(entry, sent.port)]); reason != "" {
+					if reason := f.rejectionReason(to, sent, ep.Ports[portName(entry, sent.port)]); reason != "" {
 						t.Errorf("%s on %s sends %s to %s: %s", nameOf(r), cluster.Path, sent, to.cluster.Path, reason)
 					}
 				}
@@ -130,10 +130,10 @@ func findOtherTLS(rule *networking.DestinationRule) string {
 	return ""
 }
 
-// refusalReason returns why a gateway refuses an SNI at a port, or "". To accept it, one
+// rejectionReason returns why a gateway refuses an SNI at a port, or "". To accept it, one
 // of the gateway's Gateways must expose the host, and the gateway's namespace must know
 // host, port and subset, and an instance that accepts mutual TLS.
-func (f *generatedFleet) refusalReason(to remoteGateway, sent sni, port uint32) string {
+func (f *generatedFleet) rejectionReason(to remoteGateway, sent sni, port uint32) string {
 	exposed := false
 	for r, gateway := range specsOf[*networking.Gateway](f, to.cluster.Path) {
 		for _, s := range gateway.Servers {

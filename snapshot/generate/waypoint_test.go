@@ -49,17 +49,17 @@ func (f *generatedFleet) checkAmbient(t testing.TB, cluster *intent.Object) {
 	if !maps.Equal(used, existing) {
 		t.Errorf("%s uses the waypoints %v, and has %v", cluster.Path, used, existing)
 	}
-	for in := range f.set.List(intent.KindInbound, "") {
-		if slices.Contains(f.set.ServerClusters(in), cluster.Path) && plan.ServedPlane(f.set, in, cluster) == intent.Ambient {
-			checkZtunnelPolicies(t, f.set, in, cluster)
+	for in := range f.state.List(intent.KindService, "") {
+		if slices.Contains(f.state.ServerClusters(in), cluster.Path) && plan.ServedPlane(f.state, in, cluster) == intent.Ambient {
+			checkZtunnelPolicies(t, f.state, in, cluster)
 		}
 	}
 }
 
-func checkZtunnelPolicies(t testing.TB, set *state.Set, inbound, cluster *intent.Object) {
+func checkZtunnelPolicies(t testing.TB, st *state.State, service, cluster *intent.Object) {
 	t.Helper()
-	configs, _ := generate.Configs(plan.Build(set, inbound, cluster))
-	isClosed := set.Namespace(inbound.Path) == plan.RootNamespace(cluster.Spec.(*intent.ClusterSpec)) // which is reported
+	configs, _ := generate.Configs(plan.Build(st, service, cluster))
+	isClosed := st.Namespace(service.Path) == plan.RootNamespace(cluster.Spec.(*intent.ClusterSpec)) // which is reported
 	for _, c := range configs {
 		if p, ok := c.Spec.(*security.AuthorizationPolicy); ok && p.Selector != nil && !isGatewayPolicy(p, cluster) {
 			isClosed = isClosed || p.Action == security.AuthorizationPolicy_ALLOW
@@ -68,8 +68,8 @@ func checkZtunnelPolicies(t testing.TB, set *state.Set, inbound, cluster *intent
 			}
 		}
 	}
-	if intent.RestrictsCallers(inbound) && !isClosed {
-		t.Errorf("%s on %s: ztunnel lets everybody in", inbound.Path, cluster.Path)
+	if intent.RestrictsCallers(service) && !isClosed {
+		t.Errorf("%s on %s: ztunnel lets everybody in", service.Path, cluster.Path)
 	}
 }
 
@@ -85,14 +85,14 @@ func TestGoldenCasesInAmbientMode(t *testing.T) {
 	for _, in := range cases {
 		for _, plane := range []intent.DataPlane{intent.Ambient, intent.Mixed} {
 			t.Run(filepath.Base(filepath.Dir(in))+"/"+string(plane), func(t *testing.T) {
-				set := fleettest.ReadFleet(t, in)
+				st := fleettest.ReadFleet(t, in)
 				var ops []intent.Op
-				for o := range set.List(intent.KindCluster, "") {
+				for o := range st.List(intent.KindCluster, "") {
 					spec := *o.Spec.(*intent.ClusterSpec)
 					spec.DataPlane = plane
 					ops = append(ops, intent.Op{Method: intent.Put, Path: o.Path, Object: &intent.Object{Metadata: o.Metadata, Spec: &spec}})
 				}
-				checkFleet(t, fleettest.MustTransact(t, set, fleettest.Epoch, ops...))
+				checkFleet(t, fleettest.MustTransact(t, st, fleettest.Epoch, ops...))
 			})
 		}
 	}

@@ -17,7 +17,7 @@ import (
 // TestObjectsInSharedNamespaces checks objects that the generator must never make: those in the namespace
 // of a gateway that would affect more than the project's hosts and ports.
 func TestObjectsInSharedNamespaces(t *testing.T) {
-	p := &project{path: "/v2/projects/games", set: state.NewSet(), ProjectSpec: &intent.ProjectSpec{
+	p := &project{path: "/v2/projects/games", state: state.New(), ProjectSpec: &intent.ProjectSpec{
 		Namespaces: []string{"games"}, HostSuffixes: []string{"games.example"}, ExternalHosts: []string{"example.com"}, IngressPorts: []int{5432},
 	}}
 	scope := &unitScope{project: p, unit: &intent.Object{Path: "/v2/projects/games"}, plan: &plan.Unit{Cluster: plan.Cluster{ClusterSpec: &intent.ClusterSpec{

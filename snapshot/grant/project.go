@@ -23,17 +23,17 @@ const defaultClusterDomain = "cluster.local"
 type project struct {
 	*intent.ProjectSpec
 	path     intent.Path
-	set      *state.Set
+	state    *state.State
 	clusters map[string]bool // those of the spec, which may be thousands
 }
 
 // newProject returns the project that a path is in, or nil if it has no grants.
-func newProject(set *state.Set, p intent.Path) *project {
-	spec := set.Project(p)
+func newProject(st *state.State, p intent.Path) *project {
+	spec := st.Project(p)
 	if spec == nil {
 		return nil
 	}
-	out := &project{ProjectSpec: spec, path: p.Project(), set: set, clusters: make(map[string]bool, len(spec.Clusters))}
+	out := &project{ProjectSpec: spec, path: p.Project(), state: st, clusters: make(map[string]bool, len(spec.Clusters))}
 	for _, name := range spec.Clusters {
 		out.clusters[name] = true
 	}
@@ -53,7 +53,7 @@ func (p *project) hasCluster(cluster *intent.Object) bool {
 }
 
 func (p *project) checkCluster(name string) string {
-	record := p.set.Get(intent.ParseClusterName(name))
+	record := p.state.Get(intent.ParseClusterName(name))
 	return p.require(p.clusters[intent.AllClusters] || p.clusters[name] || record != nil && p.hasCluster(record), "cluster", name, "clusters")
 }
 
@@ -82,12 +82,12 @@ func (p *project) isInNamespace(host, domain string) bool {
 }
 
 // namespaceDomains returns the domains in which each namespace has the hosts of its services.
-func namespaceDomains(set *state.Set) []string {
-	return []string{set.Settings().HostSuffix, "svc." + defaultClusterDomain, naming.IngressDomain}
+func namespaceDomains(st *state.State) []string {
+	return []string{st.Settings().HostSuffix, "svc." + defaultClusterDomain, naming.IngressDomain}
 }
 
 func (p *project) ownsHost(host string) bool {
-	return isBelow(host, p.HostSuffixes) || slices.ContainsFunc(namespaceDomains(p.set), func(domain string) bool { return p.isInNamespace(host, domain) })
+	return isBelow(host, p.HostSuffixes) || slices.ContainsFunc(namespaceDomains(p.state), func(domain string) bool { return p.isInNamespace(host, domain) })
 }
 
 func (p *project) checkHost(host string) string {
@@ -141,7 +141,7 @@ func (p *project) checkJWKS(uri string) string {
 // checkConsent requires that the project may name a group. The answer does not depend on whether the
 // group or its project exists.
 func (p *project) checkConsent(group intent.Path) string {
-	if other := p.set.Project(group); group.Project() == p.path || other != nil && slices.Contains(other.ClientProjects, p.path.Name()) {
+	if other := p.state.Project(group); group.Project() == p.path || other != nil && slices.Contains(other.ClientProjects, p.path.Name()) {
 		return ""
 	}
 	return fmt.Sprintf("needs the consent to %q: an admin must add it to spec.clientProjects of %s", p.path.Name(), group.Project())

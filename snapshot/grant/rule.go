@@ -47,11 +47,11 @@ func ownHost(o *object, _, value string) string {
 	return o.project.checkHost(host)
 }
 
-// host is for hosts that an object defines or routes. An outbound or an Istio resource may also have external
+// host is for hosts that an object defines or routes. An external service or an Istio resource may also have external
 // hosts, but only in the project's own namespaces.
 func host(o *object, path, value string) string {
 	missing := ownHost(o, path, value)
-	if missing != "" && !o.isGuest && (o.scope == nil || o.scope.unit.Kind() == intent.KindOutbound) {
+	if missing != "" && !o.isGuest && (o.scope == nil || o.scope.unit.Kind() == intent.KindExternalService) {
 		return o.project.checkCalledHost(strings.ToLower(value))
 	}
 	return missing
@@ -115,11 +115,11 @@ func jwksURI(o *object, _, value string) string { return o.project.checkJWKS(val
 
 // The functions below see whole objects, because an absent field can widen the effect of one.
 
-// requireExport refuses an object that all namespaces see, except the generated ones of an inbound. Their
+// requireExport refuses an object that all namespaces see, except the generated ones of a service. Their
 // hosts are the project's own.
 func requireExport(o *object) {
 	exportTo := o.Spec.(interface{ GetExportTo() []string }).GetExportTo()
-	if (o.scope == nil || o.scope.unit.Kind() != intent.KindInbound) && slices.Contains(resource.VisibleNamespaces(o.Namespace, exportTo), "*") {
+	if (o.scope == nil || o.scope.unit.Kind() != intent.KindService) && slices.Contains(resource.VisibleNamespaces(o.Namespace, exportTo), "*") {
 		o.add(`is exported to all namespaces: give it exportTo: ["."], or list granted namespaces there`)
 	}
 }

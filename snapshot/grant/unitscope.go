@@ -26,14 +26,14 @@ type unitScope struct {
 
 func newUnitScope(p *project, unit *intent.Object) *unitScope {
 	s := &unitScope{project: p, unit: unit, callerNamespaces: map[string]bool{}}
-	if unit.Kind() != intent.KindInbound {
+	if unit.Kind() != intent.KindService {
 		return s
 	}
-	for _, in := range p.set.InboundsOfService(unit) {
-		for client := range p.set.List(intent.KindClient, in.Path) {
+	for _, in := range p.state.IntentsOfService(unit) {
+		for client := range p.state.List(intent.KindClient, in.Path) {
 			if group := intent.ClientGroup(client); group.Project() != p.path && p.checkConsent(group) == "" {
-				s.callerNamespaces[p.set.Namespace(group)] = true
-				s.callerClusters = append(s.callerClusters, p.set.ClientClusters(client))
+				s.callerNamespaces[p.state.Namespace(group)] = true
+				s.callerClusters = append(s.callerClusters, p.state.ClientClusters(client))
 			}
 		}
 	}
@@ -82,9 +82,9 @@ var placeholders = []netip.Prefix{netip.MustParsePrefix("192.0.0.8/32"), netip.M
 
 // hasAddress reports whether an address or host name is virtual, or that of a gateway.
 func (s *unitScope) hasAddress(address string) bool {
-	set, cluster := s.project.set, &s.plan.Cluster
+	st, cluster := s.project.state, &s.plan.Cluster
 	if addr, err := netip.ParseAddr(address); err == nil {
-		settings := set.Settings()
+		settings := st.Settings()
 		if settings.VIPv4.Contains(addr) || settings.VIPv6.Contains(addr) || slices.ContainsFunc(placeholders, func(p netip.Prefix) bool { return p.Contains(addr) }) {
 			return true
 		}
@@ -92,9 +92,9 @@ func (s *unitScope) hasAddress(address string) bool {
 	if slices.ContainsFunc(cluster.Gateways, func(g intent.Gateway) bool { return address == g.Name+cluster.ServiceDomain(g.Namespace) }) {
 		return true
 	}
-	if s.serverAddresses == nil && s.unit.Kind() == intent.KindInbound {
+	if s.serverAddresses == nil && s.unit.Kind() == intent.KindService {
 		s.serverAddresses = map[string]bool{}
-		for _, server := range set.RecordsOf(set.ServerClusters(s.unit)) {
+		for _, server := range st.RecordsOf(st.ServerClusters(s.unit)) {
 			for _, g := range server.Spec.(*intent.ClusterSpec).Gateways {
 				for _, a := range g.Addresses {
 					s.serverAddresses[a] = true

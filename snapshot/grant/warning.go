@@ -14,7 +14,7 @@ import (
 
 // Warnings returns the warnings for an admin who changes projects: about the intents that exceed the
 // new grants and stay in force, and about grants that give a project power over others.
-func Warnings(next *state.Set, changes []state.Change) (out []string) {
+func Warnings(next *state.State, changes []state.Change) (out []string) {
 	for _, c := range changes {
 		if c.Path.Kind() != intent.KindProject {
 			continue
@@ -37,14 +37,14 @@ func Warnings(next *state.Set, changes []state.Change) (out []string) {
 
 func (p *project) excessWarnings() (out []string) {
 	checked := map[intent.Path]bool{}
-	for _, unit := range plan.UnitsAt(p.set, p.path) {
-		for _, path := range partsOf(p.set, unit) {
-			o := p.set.Get(path)
+	for _, unit := range plan.UnitsAt(p.state, p.path) {
+		for _, path := range partsOf(p.state, unit) {
+			o := p.state.Get(path)
 			if o == nil || checked[path] {
 				continue
 			}
 			checked[path] = true
-			if err := p.checkClaims(o, p.set.Get); err != nil {
+			if err := p.checkIntent(o, p.state.Get); err != nil {
 				v := err.Violations[0]
 				out = append(out, fmt.Sprintf("%s exceeds the grants, and stays in force until it is changed or deleted: %s %s", path, v.Field, v.Message))
 			}
@@ -53,10 +53,10 @@ func (p *project) excessWarnings() (out []string) {
 	return out
 }
 
-func withdrawnConsentWarnings(set *state.Set, project intent.Path) (out []string) {
-	spec := set.Project(project)
-	for group := range set.List(intent.KindGroup, project) {
-		for client := range set.CrossGroupClients(group.Path) {
+func withdrawnConsentWarnings(st *state.State, project intent.Path) (out []string) {
+	spec := st.Project(project)
+	for group := range st.List(intent.KindGroup, project) {
+		for client := range st.CrossGroupClients(group.Path) {
 			if client.Project() != project && (spec == nil || !slices.Contains(spec.ClientProjects, client.Project().Name())) {
 				out = append(out, fmt.Sprintf("%s names one of its groups without consent, and stays in force until it is changed or deleted", client))
 			}
@@ -66,7 +66,7 @@ func withdrawnConsentWarnings(set *state.Set, project intent.Path) (out []string
 }
 
 func (p *project) istioWarnings() (out []string) {
-	for cluster := range p.set.List(intent.KindCluster, "") {
+	for cluster := range p.state.List(intent.KindCluster, "") {
 		spec := cluster.Spec.(*intent.ClusterSpec)
 		for _, namespace := range p.Namespaces {
 			hasGateway := slices.ContainsFunc(spec.Gateways, func(g intent.Gateway) bool { return g.Namespace == namespace })
@@ -79,7 +79,7 @@ func (p *project) istioWarnings() (out []string) {
 }
 
 func (p *project) overlapWarnings() (out []string) {
-	for o := range p.set.List(intent.KindProject, "") {
+	for o := range p.state.List(intent.KindProject, "") {
 		if o.Path == p.path {
 			continue
 		}
@@ -88,7 +88,7 @@ func (p *project) overlapWarnings() (out []string) {
 		for _, namespace := range intersect(p.Namespaces, other.Namespaces) {
 			shared = append(shared, "namespace "+namespace)
 		}
-		for _, suffix := range sorted.Unique(slices.Concat(sharedHosts(p.set, p.ProjectSpec, other), sharedHosts(p.set, other, p.ProjectSpec))) {
+		for _, suffix := range sorted.Unique(slices.Concat(sharedHosts(p.state, p.ProjectSpec, other), sharedHosts(p.state, other, p.ProjectSpec))) {
 			shared = append(shared, "hosts in "+suffix)
 		}
 		for _, port := range intersect(p.IngressPorts, other.IngressPorts) {
@@ -109,10 +109,10 @@ func intersect[T comparable](a, b []T) []T {
 }
 
 // sharedHosts returns the suffixes that one project may name, and that have hosts which another may name, too.
-func sharedHosts(set *state.Set, one, other *intent.ProjectSpec) (out []string) {
+func sharedHosts(st *state.State, one, other *intent.ProjectSpec) (out []string) {
 	owned := slices.Concat(other.HostSuffixes, other.ExternalHosts)
 	for _, namespace := range other.Namespaces {
-		for _, domain := range namespaceDomains(set) {
+		for _, domain := range namespaceDomains(st) {
 			owned = append(owned, namespace+"."+domain)
 		}
 	}

@@ -12,10 +12,10 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// CheckIntents checks the claims of the intents that some operations have written into a Set, and of the
+// CheckIntents checks the claims of the intents that some operations have written into a State, and of the
 // intents that generate objects together with them. It generates nothing. Operations without an object
 // always pass, so that a tenant can delete intents that are no longer granted.
-func CheckIntents(next *state.Set, ops []intent.Op) error {
+func CheckIntents(next *state.State, ops []intent.Op) error {
 	checked, listed := map[intent.Path]bool{}, map[intent.Path]bool{}
 	return checkEach(next, ops, func(p *project, op intent.Op) *intent.Error {
 		paths := []intent.Path{op.Path, op.Path.Group()}
@@ -25,7 +25,7 @@ func CheckIntents(next *state.Set, ops []intent.Op) error {
 		for _, path := range paths {
 			if o := next.Get(path); o != nil && !checked[path] {
 				checked[path] = true
-				if err := p.checkClaims(o, next.Get); err != nil {
+				if err := p.checkIntent(o, next.Get); err != nil {
 					return err
 				}
 			}
@@ -34,9 +34,9 @@ func CheckIntents(next *state.Set, ops []intent.Op) error {
 	})
 }
 
-// CheckOperations is like [CheckIntents] for operations that a Set has refused. The reason for that
+// CheckOperations is like [CheckIntents] for operations that a State has refused. The reason for that
 // could reveal the hosts and groups of other projects, so a missing grant takes precedence.
-func CheckOperations(set *state.Set, ops []intent.Op) error {
+func CheckOperations(st *state.State, ops []intent.Op) error {
 	written := map[intent.Path]*intent.Object{}
 	for _, op := range ops {
 		written[op.Path] = op.Object
@@ -45,9 +45,9 @@ func CheckOperations(set *state.Set, ops []intent.Op) error {
 		if o := written[p]; o != nil {
 			return o
 		}
-		return set.Get(p)
+		return st.Get(p)
 	}
-	return checkEach(set, ops, func(p *project, op intent.Op) *intent.Error { return p.checkClaims(op.Object, find) })
+	return checkEach(st, ops, func(p *project, op intent.Op) *intent.Error { return p.checkIntent(op.Object, find) })
 }
 
 // CheckObjects checks the objects that the written intents generate on each of their clusters.
@@ -74,9 +74,9 @@ func CheckObjects(ctx context.Context, d *diff.Diff, ops []intent.Op) error {
 
 // CheckMetricQuery requires that each project which a rollout writes has the query of its metric. All
 // projects share one Prometheus, so another query could read their values, or keep it busy.
-func CheckMetricQuery(set *state.Set, ops []intent.Op, query string) error {
+func CheckMetricQuery(st *state.State, ops []intent.Op, query string) error {
 	for _, op := range ops {
-		if p := set.Project(op.Path); p == nil || !slices.Contains(p.MetricQueries, query) {
+		if p := st.Project(op.Path); p == nil || !slices.Contains(p.MetricQueries, query) {
 			return intent.Errorf(intent.Forbidden, "the rollout needs the metric query %q: an admin must add it to spec.metricQueries of %s", field.Clip(query), op.Path.Project())
 		}
 	}
@@ -84,7 +84,7 @@ func CheckMetricQuery(set *state.Set, ops []intent.Op, query string) error {
 }
 
 // checkEach checks each operation that writes an object of a project.
-func checkEach(set *state.Set, ops []intent.Op, check func(*project, intent.Op) *intent.Error) error {
+func checkEach(st *state.State, ops []intent.Op, check func(*project, intent.Op) *intent.Error) error {
 	projects := map[intent.Path]*project{}
 	for i, op := range ops {
 		path := op.Path.Project()
@@ -92,7 +92,7 @@ func checkEach(set *state.Set, ops []intent.Op, check func(*project, intent.Op) 
 			continue
 		}
 		if projects[path] == nil {
-			projects[path] = newProject(set, path)
+			projects[path] = newProject(st, path)
 		}
 		if projects[path] == nil {
 			err := intent.Errorf(intent.Forbidden, "project %s has no grants, so its editors can only delete: an admin must create %s with its clusters and namespaces", path.Name(), path)
@@ -108,20 +108,20 @@ func checkEach(set *state.Set, ops []intent.Op, check func(*project, intent.Op) 
 }
 
 // unitsOf returns the units of a project that generate objects for an intent, except those that were listed before.
-func unitsOf(set *state.Set, p intent.Path, listed map[intent.Path]bool) (out []*intent.Object) {
+func unitsOf(st *state.State, p intent.Path, listed map[intent.Path]bool) (out []*intent.Object) {
 	if p.Kind() == intent.KindTrafficGroup || listed[plan.UnitOf(p)] {
 		return nil
 	}
-	for _, unit := range plan.UnitsAt(set, p) {
+	for _, unit := range plan.UnitsAt(st, p) {
 		if listed[unit.Path] {
 			continue
 		}
 		sharing := []*intent.Object{unit}
 		switch unit.Kind() {
-		case intent.KindInbound:
-			sharing = set.InboundsOfService(unit)
-		case intent.KindOutbound:
-			sharing = slices.AppendSeq(sharing, set.OutboundsWithSameHost(unit))
+		case intent.KindService:
+			sharing = st.IntentsOfService(unit)
+		case intent.KindExternalService:
+			sharing = slices.AppendSeq(sharing, st.ExternalServicesWithSameHost(unit))
 		}
 		for _, o := range sharing {
 			if !listed[o.Path] && o.Path.Project() == p.Project() {
@@ -133,18 +133,18 @@ func unitsOf(set *state.Set, p intent.Path, listed map[intent.Path]bool) (out []
 }
 
 // partsOf returns the intents of a project from which the objects of a unit follow.
-func partsOf(set *state.Set, unit *intent.Object) []intent.Path {
+func partsOf(st *state.State, unit *intent.Object) []intent.Path {
 	out := []intent.Path{unit.Path, unit.Path.Group()}
-	if unit.Kind() != intent.KindInbound {
+	if unit.Kind() != intent.KindService {
 		return out
 	}
-	for client := range set.List(intent.KindClient, unit.Path) {
+	for client := range st.List(intent.KindClient, unit.Path) {
 		out = append(out, client.Path)
 		if group := intent.ClientGroup(client); group.Project() == unit.Path.Project() {
 			out = append(out, group)
 		}
 	}
-	for rule := range set.List(intent.KindRoutingRule, unit.Path) {
+	for rule := range st.List(intent.KindRoutingRule, unit.Path) {
 		out = append(out, rule.Path)
 	}
 	return out
@@ -152,9 +152,9 @@ func partsOf(set *state.Set, unit *intent.Object) []intent.Path {
 
 // checkUnit returns the faults of a unit on the first cluster that has any.
 func (p *project) checkUnit(d *diff.Diff, unit *intent.Object) (faults []string) {
-	scope, clusters := newUnitScope(p, unit), plan.UnitClusters(p.set, unit)
+	scope, clusters := newUnitScope(p, unit), plan.UnitClusters(p.state, unit)
 	if !p.clusters[intent.AllClusters] {
-		for _, cluster := range p.set.RecordsOf(clusters) {
+		for _, cluster := range p.state.RecordsOf(clusters) {
 			if !p.hasCluster(cluster) && !scope.hasConsentingCaller(cluster.Path) {
 				return []string{p.checkCluster(cluster.Path.ClusterName())}
 			}

@@ -21,29 +21,29 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// advice matches the advice in a refusal.
+// advice matches the advice in a rejection.
 var advice = regexp.MustCompile(`"([^"]+)": an admin must add it to spec\.(\w+) of (\S+)$`)
 
-// An admin follows the advice of refusals.
+// An admin follows the advice of rejections.
 type admin struct {
 	t     *testing.T
-	set   *state.Set
+	state *state.State
 	added map[string]bool // the lists of a project that it has added to
 }
 
-// follow grants what a refusal asks for. It reports whether there was such advice.
+// follow grants what a rejection asks for. It reports whether there was such advice.
 func (a *admin) follow(err error) (isFollowed bool) {
-	refusal, ok := errors.AsType[*intent.Error](err)
+	rejection, ok := errors.AsType[*intent.Error](err)
 	if !ok {
 		return false
 	}
-	for _, v := range refusal.Violations {
+	for _, v := range rejection.Violations {
 		m := advice.FindStringSubmatch(v.Message)
 		if m == nil {
 			continue
 		}
 		value, list, path := m[1], m[2], intent.Path(m[3])
-		spec := fleettest.CopySpec(path, a.set.Project(path))
+		spec := fleettest.CopySpec(path, a.state.Project(path))
 		if list == "ingressPorts" {
 			port, _ := strconv.Atoi(value)
 			spec.IngressPorts = append(spec.IngressPorts, port)
@@ -62,18 +62,18 @@ func (a *admin) follow(err error) (isFollowed bool) {
 
 func (a *admin) grant(project intent.Path, spec *intent.ProjectSpec) {
 	o := &intent.Object{Path: project, Metadata: intent.Metadata{Name: project.Name()}, Spec: spec}
-	a.set = fleettest.MustTransact(a.t, a.set, time.Time{}, intent.Op{Method: intent.Put, Path: project, Object: o})
+	a.state = fleettest.MustTransact(a.t, a.state, time.Time{}, intent.Op{Method: intent.Put, Path: project, Object: o})
 }
 
-// newAdmin gives each project of a Set some clusters and nothing else. It returns a write of each unit.
-func newAdmin(t *testing.T, set *state.Set, added map[string]bool, clusters ...string) (a *admin, writes [][]intent.Op) {
-	a = &admin{t, set, added}
-	for _, kind := range []intent.Kind{intent.KindGroup, intent.KindInbound, intent.KindOutbound} {
-		for o := range set.List(kind, "") {
-			if a.set.Project(o.Path) == nil {
+// newAdmin gives each project of a State some clusters and nothing else. It returns a write of each unit.
+func newAdmin(t *testing.T, st *state.State, added map[string]bool, clusters ...string) (a *admin, writes [][]intent.Op) {
+	a = &admin{t, st, added}
+	for _, kind := range []intent.Kind{intent.KindGroup, intent.KindService, intent.KindExternalService} {
+		for o := range st.List(kind, "") {
+			if a.state.Project(o.Path) == nil {
 				a.grant(o.Path.Project(), &intent.ProjectSpec{Clusters: clusters})
 			}
-			if kind != intent.KindGroup || len(slices.Collect(set.List(intent.KindIstioResource, o.Path))) == 0 {
+			if kind != intent.KindGroup || len(slices.Collect(st.List(intent.KindIstioResource, o.Path))) == 0 {
 				writes = append(writes, []intent.Op{{Method: intent.Put, Path: o.Path, Object: o}})
 			}
 		}
@@ -82,7 +82,7 @@ func newAdmin(t *testing.T, set *state.Set, added map[string]bool, clusters ...s
 }
 
 // eachFleet calls a function with the fleets of the generator's goldens, and with random ones.
-func eachFleet(t *testing.T, f func(*testing.T, *state.Set)) {
+func eachFleet(t *testing.T, f func(*testing.T, *state.State)) {
 	cases, err := filepath.Glob("../generate/testdata/*/in.yaml")
 	if err != nil || len(cases) == 0 {
 		t.Fatalf("no cases: %v", err)
@@ -93,26 +93,26 @@ func eachFleet(t *testing.T, f func(*testing.T, *state.Set)) {
 	for _, seed := range fleettest.FleetSeeds() {
 		t.Run(fmt.Sprint("fleet-seed=", seed), func(t *testing.T) {
 			size := fleettest.FleetSize{Clusters: 6, Groups: 4, PerGroup: 6, Namespaces: 4}
-			f(t, fleettest.RandomFleet(t, fleettest.SeededDice(seed), size, fleettest.NewTally()).Store.Set())
+			f(t, fleettest.RandomFleet(t, fleettest.SeededDice(seed), size, fleettest.NewTally()).Store.State())
 		})
 	}
 }
 
 // TestClaimsCoverObjects grants each project only the claims of its intents. Their objects must then
 // pass. This fails for a generated field without a rule in fields.go, and for a field of an intent
-// that needs a grant and is missing in claim.go.
+// that needs a grant and is missing in intent.go.
 func TestClaimsCoverObjects(t *testing.T) {
-	eachFleet(t, func(t *testing.T, set *state.Set) {
-		a, writes := newAdmin(t, set, map[string]bool{}, intent.AllClusters)
+	eachFleet(t, func(t *testing.T, st *state.State) {
+		a, writes := newAdmin(t, st, map[string]bool{}, intent.AllClusters)
 		for _, ops := range writes {
-			for err := CheckIntents(a.set, ops); err != nil; err = CheckIntents(a.set, ops) {
+			for err := CheckIntents(a.state, ops); err != nil; err = CheckIntents(a.state, ops) {
 				if !a.follow(err) {
 					t.Fatalf("no grant allows an intent: %v", err)
 				}
 			}
 		}
 		for _, ops := range writes {
-			if err := CheckObjects(t.Context(), diff.New(a.set, a.set, nil), ops); err != nil {
+			if err := CheckObjects(t.Context(), diff.New(a.state, a.state, nil), ops); err != nil {
 				t.Error(err)
 			}
 		}
@@ -125,7 +125,7 @@ func TestObjectsNeedGrants(t *testing.T) {
 	for _, name := range []string{"public-name", "external-credential", "external-tcp", "jwt", "outbound-static-tcp"} {
 		a, writes := newAdmin(t, fleettest.ReadFleet(t, "../generate/testdata/"+name+"/in.yaml"), added)
 		for _, ops := range writes {
-			for err := CheckObjects(t.Context(), diff.New(a.set, a.set, nil), ops); err != nil; err = CheckObjects(t.Context(), diff.New(a.set, a.set, nil), ops) {
+			for err := CheckObjects(t.Context(), diff.New(a.state, a.state, nil), ops); err != nil; err = CheckObjects(t.Context(), diff.New(a.state, a.state, nil), ops) {
 				if !a.follow(err) {
 					t.Fatalf("%s: no grant allows an object: %v", name, err)
 				}
@@ -146,9 +146,9 @@ func TestEachKindHasRules(t *testing.T) {
 		}
 	}
 	for _, kind := range plan.UnitKinds {
-		isChecked := slices.Contains([]intent.Kind{intent.KindGroup, intent.KindInbound, intent.KindOutbound, intent.KindIstioResource}, kind)
+		isChecked := slices.Contains([]intent.Kind{intent.KindGroup, intent.KindService, intent.KindExternalService, intent.KindIstioResource}, kind)
 		if !isChecked && slices.Contains(intent.Kinds, kind) {
-			t.Errorf("give the kind %s its claims in claim.go", kind)
+			t.Errorf("give the kind %s its checks in intent.go", kind)
 		}
 	}
 }

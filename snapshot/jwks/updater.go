@@ -23,9 +23,9 @@ const (
 
 // Store is the replicated store.
 type Store interface {
-	// Set is the current Set.
-	Set() *state.Set
-	// Changed is closed at the next change of Set.
+	// State is the current State.
+	State() *state.State
+	// Changed is closed at the next change of State.
 	Changed() <-chan struct{}
 	// Propose returns the result of a command once it is committed and applied.
 	state.Updater
@@ -57,8 +57,8 @@ func (u *Updater) Run(ctx context.Context) error {
 	defer running.Wait()
 	stops := map[string]context.CancelFunc{} // by URI
 	for {
-		changed, set := u.config.Store.Changed(), u.config.Store.Set()
-		uris := set.KeySetURIs()
+		changed, st := u.config.Store.Changed(), u.config.Store.State()
+		uris := st.KeySetURIs()
 		isUsed := func(uri string) bool { _, found := slices.BinarySearch(uris, uri); return found }
 		for uri, stop := range stops {
 			if !isUsed(uri) {
@@ -73,7 +73,7 @@ func (u *Updater) Run(ctx context.Context) error {
 				running.Go(func() { u.refresh(ctx, uri) })
 			}
 		}
-		for o := range set.List(intent.KindKeySet, "") {
+		for o := range st.List(intent.KindKeySet, "") {
 			if !isUsed(o.Spec.(*intent.KeySetSpec).URI) { // after an error, the next change tries again
 				u.write(ctx, intent.Op{Method: intent.Delete, Path: o.Path, IfMatch: []string{o.Metadata.ResourceVersion}})
 			}
@@ -91,7 +91,7 @@ func (u *Updater) Run(ctx context.Context) error {
 func (u *Updater) refresh(ctx context.Context, uri string) {
 	retries, hasFailed := backoff.New(firstRetry, min(maxRetry, u.config.RefreshInterval)), false
 	for {
-		old := u.config.Store.Set().Get(intent.KeySetPath(uri)) // before the fetch, so that older keys never replace newer ones
+		old := u.config.Store.State().Get(intent.KeySetPath(uri)) // before the fetch, so that older keys never replace newer ones
 		keys, err := u.fetch(ctx, uri)
 		if ctx.Err() != nil {
 			return
@@ -111,7 +111,7 @@ func (u *Updater) refresh(ctx context.Context, uri string) {
 
 // fetch returns the keys at a URI, once there is room for another request.
 func (u *Updater) fetch(ctx context.Context, uri string) (string, error) {
-	ofProject, _ := u.fetches.LoadOrStore(u.config.Store.Set().ProjectOfKeySet(uri), make(chan struct{}, maxConcurrentFetches))
+	ofProject, _ := u.fetches.LoadOrStore(u.config.Store.State().ProjectOfKeySet(uri), make(chan struct{}, maxConcurrentFetches))
 	fetches := ofProject.(chan struct{})
 	select {
 	case fetches <- struct{}{}:

@@ -38,46 +38,46 @@ func startUpdater(t *testing.T) *fleettest.MemoryStore {
 
 // acceptTokens returns the operation by which the first service takes keys from some URIs.
 func acceptTokens(t *testing.T, uris ...string) intent.Op {
-	spec := fleettest.InboundSpec(0)
+	spec := fleettest.ServiceSpec(0)
 	for _, uri := range uris {
 		spec.JWT = append(spec.JWT, intent.JWTRule{Issuer: uri, JWKSURI: uri})
 	}
-	return fleettest.PutOp(t, fleettest.InboundPath(0, 0), spec)
+	return fleettest.PutOp(t, fleettest.ServicePath(0, 0), spec)
 }
 
 func TestUpdater(t *testing.T) {
 	m, issuer := startUpdater(t), accesstest.NewIssuer(t)
 	uri, missing := issuer.URL+"/keys", issuer.URL+"/keys/missing"
-	hasCurrentKey := func() bool { return strings.Contains(m.Set().KeySet(uri).JWKS, issuer.Key().KeyID) }
+	hasCurrentKey := func() bool { return strings.Contains(m.State().KeySet(uri).JWKS, issuer.Key().KeyID) }
 	m.MustApply(t, acceptTokens(t, uri, missing, "http://login.auth.svc.cluster.local/keys"))
-	if got := m.Set().KeySetURIs(); !slices.Equal(got, []string{uri, missing}) {
+	if got := m.State().KeySetURIs(); !slices.Equal(got, []string{uri, missing}) {
 		t.Errorf("the URIs are %q, want those that are not of a Kubernetes Service", got)
 	}
-	wait.True(t, "the keys are stored beside the failure of another URI", func() bool { return hasCurrentKey() && m.Set().KeySet(missing).Failure != "" })
+	wait.True(t, "the keys are stored beside the failure of another URI", func() bool { return hasCurrentKey() && m.State().KeySet(missing).Failure != "" })
 
-	before, fetches := m.Set(), issuer.FetchCount()
+	before, fetches := m.State(), issuer.FetchCount()
 	wait.True(t, "the keys are fetched again", func() bool { return issuer.FetchCount() > fetches+2 })
-	if m.Set() != before {
+	if m.State() != before {
 		t.Error("the same keys have changed the store")
 	}
 
 	issuer.Rotate()
 	wait.True(t, "the rotated key is stored", hasCurrentKey)
 	transactions, _ := m.Since(before.Revision())
-	if units, _ := affected.Units(before, m.Set(), affected.ChangesOf(transactions)); !slices.Equal(units, []intent.Path{fleettest.InboundPath(0, 0)}) {
+	if units, _ := affected.Units(before, m.State(), affected.ChangesOf(transactions)); !slices.Equal(units, []intent.Path{fleettest.ServicePath(0, 0)}) {
 		t.Errorf("the rotation affects %q, want only the inbound", units)
 	}
 
 	issuer.SetBroken(true)
-	wait.True(t, "the failure is stored", func() bool { return m.Set().KeySet(uri).Failure == "it answers with status 404" })
+	wait.True(t, "the failure is stored", func() bool { return m.State().KeySet(uri).Failure == "it answers with status 404" })
 	if !hasCurrentKey() {
 		t.Error("the failure has removed the keys")
 	}
 	issuer.SetBroken(false)
-	wait.True(t, "the failure is gone", func() bool { return m.Set().KeySet(uri).Failure == "" })
+	wait.True(t, "the failure is gone", func() bool { return m.State().KeySet(uri).Failure == "" })
 
 	m.MustApply(t, acceptTokens(t))
-	wait.True(t, "unused key sets are deleted", func() bool { return m.Set().Len(intent.KindKeySet) == 0 })
+	wait.True(t, "unused key sets are deleted", func() bool { return m.State().Len(intent.KindKeySet) == 0 })
 }
 
 func TestKeysOfRollout(t *testing.T) {
@@ -86,8 +86,8 @@ func TestKeysOfRollout(t *testing.T) {
 	if err := m.Run(rules.Command{Kind: rules.Transact, At: fleettest.Epoch, Ops: []intent.Op{acceptTokens(t, uri)}, Rollout: rollout}); err != nil {
 		t.Fatal(err)
 	}
-	wait.True(t, "the first wave has the keys", func() bool { return m.Set().ForCluster(fleettest.ClusterPath(0)).KeySet(uri).JWKS != "" })
-	if n := len(m.Set().ActiveRollouts()); n != 1 {
+	wait.True(t, "the first wave has the keys", func() bool { return m.State().ForCluster(fleettest.ClusterPath(0)).KeySet(uri).JWKS != "" })
+	if n := len(m.State().ActiveRollouts()); n != 1 {
 		t.Errorf("%d rollouts are active, want 1", n)
 	}
 }
@@ -117,5 +117,5 @@ func TestSlowServerDelaysOnlyItsProject(t *testing.T) {
 		ops[i].Path = intent.ProjectPath("other") + ops[i].Path[len(ops[i].Path.Project()):]
 	}
 	m.MustApply(t, ops...)
-	wait.True(t, "another project has its keys", func() bool { return m.Set().KeySet(uri).JWKS != "" })
+	wait.True(t, "another project has its keys", func() bool { return m.State().KeySet(uri).JWKS != "" })
 }

@@ -90,13 +90,13 @@ func CheckFields(t *resource.Type, spec *structpb.Struct) error {
 	if err != nil {
 		return fmt.Errorf("can't be written as JSON: %w", err)
 	}
-	refusals, err := kubejson.UnmarshalStrict(text, newObjects[t.ID]())
+	rejections, err := kubejson.UnmarshalStrict(text, newObjects[t.ID]())
 	if err != nil {
 		return fmt.Errorf("can't be read as kind %s: %s", t.Kind, resource.OneLine(err.Error()))
 	}
-	if len(refusals) > 0 {
-		words := make([]string, len(refusals))
-		for i, r := range refusals {
+	if len(rejections) > 0 {
+		words := make([]string, len(rejections))
+		for i, r := range rejections {
 			words[i] = resource.OneLine(r.Error())
 		}
 		return fmt.Errorf("can't be read as kind %s: %s", t.Kind, strings.Join(words, "; "))

@@ -161,7 +161,7 @@ func (t *Translation) Backends(to []plan.Destination) []gatewayv1.BackendRef {
 }
 
 // reference translates a destination to a Kubernetes service, which must be in the
-// inbound's namespace.
+// service intent's namespace.
 func (t *Translation) reference(to plan.Destination) gatewayv1.BackendObjectReference {
 	name, ok := strings.CutSuffix(to.Host, t.Domain)
 	if to.Subset != "" {

@@ -9,13 +9,13 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// accessPointWarnings finds access points of an inbound that match nothing, match
+// accessPointWarnings finds access points of a service that match nothing, match
 // more or less than they seem to, or have no effect because of another access point
 // of the same client.
-func accessPointWarnings(set *state.Set, inbound *intent.Object) []plan.Problem {
-	w := &accessPointWarner{set: set, inbound: inbound, spec: inbound.Spec.(*intent.InboundSpec)}
-	for o := range set.List(intent.KindClient, inbound.Path) {
-		c := plan.NewClient(set, o)
+func accessPointWarnings(st *state.State, service *intent.Object) []plan.Problem {
+	w := &accessPointWarner{state: st, service: service, spec: service.Spec.(*intent.ServiceSpec)}
+	for o := range st.List(intent.KindClient, service.Path) {
+		c := plan.NewClient(st, o)
 		allow, deny := c.SplitByAction()
 		if c.Spec.Access == intent.AccessAll {
 			allow = nil
@@ -44,11 +44,11 @@ func accessPointWarnings(set *state.Set, inbound *intent.Object) []plan.Problem 
 	return slices.Compact(w.warnings)
 }
 
-// An accessPointWarner collects the warnings about the access points of one inbound.
+// An accessPointWarner collects the warnings about the access points of one service.
 type accessPointWarner struct {
-	set      *state.Set
-	inbound  *intent.Object
-	spec     *intent.InboundSpec
+	state    *state.State
+	service  *intent.Object
+	spec     *intent.ServiceSpec
 	warnings []plan.Problem
 }
 

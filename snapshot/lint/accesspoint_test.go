@@ -30,7 +30,7 @@ func TestAccessPointWarnings(t *testing.T) {
 		return fmt.Sprintf(`{"action":%q,"url":[%s],"access":[%s]%s}`, action, url, access, more)
 	}
 	for _, test := range []struct {
-		name, inbound string
+		name, service string
 		points        map[string]string
 		want          []string
 	}{
@@ -84,16 +84,16 @@ func TestAccessPointWarnings(t *testing.T) {
 		}},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			set := state.NewSet()
-			set = fleettest.PutJSON(t, set, 0, group, []byte(`{"spec":{"namespace":"shop"}}`))
-			set = fleettest.PutJSON(t, set, 1, tg, []byte(`{"spec":{}}`))
-			set = fleettest.PutJSON(t, set, 2, in, []byte(`{"spec":{"app":"s","appLabel":"app=s","serviceName":"s","port":80,`+test.inbound+`}}`))
-			set = fleettest.PutJSON(t, set, 3, in+"/clients/c", []byte(`{"spec":{"app":"c","appLabel":"app=c","namespaces":[],"cidrs":[]}}`))
+			st := state.New()
+			st = fleettest.PutJSON(t, st, 0, group, []byte(`{"spec":{"namespace":"shop"}}`))
+			st = fleettest.PutJSON(t, st, 1, tg, []byte(`{"spec":{}}`))
+			st = fleettest.PutJSON(t, st, 2, in, []byte(`{"spec":{"app":"s","appLabel":"app=s","serviceName":"s","port":80,`+test.service+`}}`))
+			st = fleettest.PutJSON(t, st, 3, in+"/clients/c", []byte(`{"spec":{"app":"c","appLabel":"app=c","namespaces":[],"cidrs":[]}}`))
 			for name, spec := range test.points {
-				set = fleettest.PutJSON(t, set, 4, in+"/clients/c/access-points/"+name, []byte(`{"spec":`+spec+`}`))
+				st = fleettest.PutJSON(t, st, 4, in+"/clients/c/access-points/"+name, []byte(`{"spec":`+spec+`}`))
 			}
 			var got []string
-			for _, p := range accessPointWarnings(set, set.Get(in)) {
+			for _, p := range accessPointWarnings(st, st.Get(in)) {
 				got = append(got, p.Intent.Name()+": "+p.Message)
 			}
 			if diff := cmp.Diff(test.want, got); diff != "" {

@@ -18,73 +18,73 @@ import (
 )
 
 // ambientFailoverWarnings warns of callers that would fail over with sidecars, and don't in ambient mode.
-func ambientFailoverWarnings(set *state.Set, inbound *intent.Object) []plan.Problem {
-	reach := set.Reach(inbound)
-	if scope := reach.Scope(); !set.MayUseAmbient() || scope == intent.ScopeDefault || scope == intent.ScopeCluster {
+func ambientFailoverWarnings(st *state.State, service *intent.Object) []plan.Problem {
+	visibility := st.Visibility(service)
+	if scope := visibility.Scope(); !st.MayUseAmbient() || scope == intent.ScopeDefault || scope == intent.ScopeCluster {
 		return nil
 	}
-	clients := slices.Collect(set.List(intent.KindClient, inbound.Path))
+	clients := slices.Collect(st.List(intent.KindClient, service.Path))
 	var called []intent.Path
-	for _, cluster := range set.RecordsOf(set.ServerClusters(inbound)) {
+	for _, cluster := range st.RecordsOf(st.ServerClusters(service)) {
 		runsHere := func(c *intent.Object) bool {
-			return set.IsAppOnCluster(intent.ClientGroup(c), c.Spec.(*intent.ClientSpec).App, cluster)
+			return st.IsAppOnCluster(intent.ClientGroup(c), c.Spec.(*intent.ClientSpec).App, cluster)
 		}
-		if plan.ServedPlane(set, inbound, cluster).HasZtunnel() && len(reach.ServersFor(cluster.Path)) > 1 && slices.ContainsFunc(clients, runsHere) {
+		if plan.ServedPlane(st, service, cluster).HasZtunnel() && len(visibility.ServersFor(cluster.Path)) > 1 && slices.ContainsFunc(clients, runsHere) {
 			called = append(called, cluster.Path)
 		}
 	}
 	if len(called) == 0 {
 		return nil
 	}
-	return []plan.Problem{plan.NewProblem(inbound.Path, "on %s, clients reach only the instances on their own cluster, because of ambient mode: keep the service and its clients on sidecars if calls must fail over", set.DescribeClusters(called))}
+	return []plan.Problem{plan.NewProblem(service.Path, "on %s, clients reach only the instances on their own cluster, because of ambient mode: keep the service and its clients on sidecars if calls must fail over", st.DescribeClusters(called))}
 }
 
 // waypointRouteWarnings warns of routing rules that a waypoint follows only by an alpha feature.
-func waypointRouteWarnings(set *state.Set, inbound *intent.Object) clusterWarner {
-	inbounds := set.InboundsOfService(inbound)
-	if !set.MayUseAmbient() || len(plan.RoutingRules(set, inbounds)) == 0 {
+func waypointRouteWarnings(st *state.State, service *intent.Object) clusterWarner {
+	services := st.IntentsOfService(service)
+	if !st.MayUseAmbient() || len(plan.RoutingRules(st, services)) == 0 {
 		return nil
 	}
 	const message = "its waypoint gets a VirtualService with subsets, which is alpha in Istio, because an HTTPRoute can't express the routing rules: " +
 		"do without retries, faults, CORS, rewritten prefixes and splits of TCP, and give more specific matches a higher priority"
 	return warnWhere(message, func(cluster *intent.Object) bool {
-		return set.IsAppOnCluster(inbound.Path.Group(), inbound.Spec.(*intent.InboundSpec).App, cluster) &&
-			plan.ServedPlane(set, inbound, cluster) == intent.Ambient && !generate.HasHTTPRoutes(diff.Generate(set, inbounds[0], cluster).Plan)
+		return st.IsAppOnCluster(service.Path.Group(), service.Spec.(*intent.ServiceSpec).App, cluster) &&
+			plan.ServedPlane(st, service, cluster) == intent.Ambient && !generate.HasHTTPRoutes(diff.Generate(st, services[0], cluster).Plan)
 	})
 }
 
 // enforcementWarnings says where ambient mode lets other callers reach a service than sidecars would.
-func enforcementWarnings(set *state.Set, inbound *intent.Object) clusterWarner {
-	if !set.MayUseAmbient() {
+func enforcementWarnings(st *state.State, service *intent.Object) clusterWarner {
+	if !st.MayUseAmbient() {
 		return nil
 	}
-	spec, group := inbound.Spec.(*intent.InboundSpec), inbound.Path.Group()
+	spec, group := service.Spec.(*intent.ServiceSpec), service.Path.Group()
 	return func(cluster *intent.Object) (out []string) {
-		if !set.IsAppOnCluster(group, spec.App, cluster) {
+		if !st.IsAppOnCluster(group, spec.App, cluster) {
 			return nil
 		}
-		plane := set.DataPlane(group, spec.App, cluster)
+		plane := st.DataPlane(group, spec.App, cluster)
 		switch {
 		case !spec.IsInMesh() && plane.HasZtunnel():
 			return []string{"its NetworkPolicy blocks the tunnels of ztunnel: label its pods istio.io/dataplane-mode=none, and set dataPlane sidecar for app " + spec.App}
-		case !spec.HasSidecar() && plan.NeedsL7(set, inbound) && plan.HasAmbientClient(set, inbound, cluster):
+		case !spec.HasSidecar() && plan.NeedsL7(st, service) && plan.HasAmbientClient(st, service, cluster):
 			return []string{"routing rules and traffic policy have no effect on ambient clients, because a service with management.sidecarProxy no gets no waypoint: remove that setting"}
-		case plan.WaypointOf(set, inbound, cluster) == "":
+		case plan.WaypointOf(st, service, cluster) == "":
 			return nil
-		case len(spec.JWT) > 0 && !intent.RestrictsCallers(inbound) && plane == intent.Ambient:
+		case len(spec.JWT) > 0 && !intent.RestrictsCallers(service) && plane == intent.Ambient:
 			out = append(out, "callers with sidecars or outside the mesh are refused, because only the waypoint checks tokens: move them to ambient mode")
-		case len(spec.JWT) > 0 && !intent.RestrictsCallers(inbound) && plane == intent.Mixed:
+		case len(spec.JWT) > 0 && !intent.RestrictsCallers(service) && plane == intent.Mixed:
 			out = append(out, "nobody checks the tokens of calls that reach an ambient pod without the waypoint: set authorization to clients, or end the migration soon")
 		}
-		for other := range set.List(intent.KindInbound, group) {
-			if maySharePods(spec, other.Spec.(*intent.InboundSpec)) && plan.WaypointOf(set, other, cluster) != "" {
+		for other := range st.List(intent.KindService, group) {
+			if maySharePods(spec, other.Spec.(*intent.ServiceSpec)) && plan.WaypointOf(st, other, cluster) != "" {
 				out = append(out, "pods that also have the label of inbound intent "+other.Path.Name()+" can be called by either service, and the waypoint applies only the policies of the one that is called: give both the same appLabel if there are such pods")
 			}
 		}
 		t := resource.Types[resource.AuthorizationPolicy]
-		for _, namespace := range []string{set.Namespace(group), plan.RootNamespace(cluster.Spec.(*intent.ClusterSpec))} {
-			for o := range set.ResourcesIn(t.Group, t.Kind, namespace) {
-				if r, violation := generate.Decode(plan.IstioResource(set, o)); violation == nil && o.Spec.(*intent.IstioResourceSpec).Clusters.Includes(cluster) && judgesPodsOf(r, spec) {
+		for _, namespace := range []string{st.Namespace(group), plan.RootNamespace(cluster.Spec.(*intent.ClusterSpec))} {
+			for o := range st.ResourcesIn(t.Group, t.Kind, namespace) {
+				if r, violation := generate.Decode(plan.IstioResource(st, o)); violation == nil && o.Spec.(*intent.IstioResourceSpec).Clusters.Includes(cluster) && appliesToPodsOf(r, spec) {
 					out = append(out, "an AuthorizationPolicy among the Istio resources of namespace "+namespace+" "+seesWaypoint)
 				}
 			}
@@ -96,7 +96,7 @@ func enforcementWarnings(set *state.Set, inbound *intent.Object) clusterWarner {
 const seesWaypoint = "sees the waypoint instead of the caller, and so may let in or refuse everybody: declare clients instead, or use targetRefs"
 
 // maySharePods reports whether two services with different labels may lead to the same port of a pod.
-func maySharePods(a, b *intent.InboundSpec) bool {
+func maySharePods(a, b *intent.ServiceSpec) bool {
 	keyA, _ := intent.SplitLabel(a.AppLabel)
 	keyB, _ := intent.SplitLabel(b.AppLabel)
 	return keyA != keyB && slices.ContainsFunc(a.AllPorts(), func(x intent.ServicePort) bool {
@@ -104,19 +104,19 @@ func maySharePods(a, b *intent.InboundSpec) bool {
 	})
 }
 
-// judgesPodsOf reports whether an object is an AuthorizationPolicy with rules that may select the pods of a service.
-func judgesPodsOf(r *resource.Config, service *intent.InboundSpec) bool {
+// appliesToPodsOf reports whether an object is an AuthorizationPolicy with rules that may select the pods of a service.
+func appliesToPodsOf(r *resource.Config, service *intent.ServiceSpec) bool {
 	policy, _ := r.Spec.(*security.AuthorizationPolicy)
 	key, value := intent.SplitLabel(service.AppLabel)
 	return len(policy.GetRules()) > 0 && len(policy.TargetRefs) == 0 && cmp.Or(policy.Selector.GetMatchLabels()[key], value) == value
 }
 
 // ownPolicyWarnings warns of a policy among the Istio resources that does not fit the waypoints of the services.
-func ownPolicyWarnings(set *state.Set, unit *intent.Object) clusterWarner {
-	if !set.MayUseAmbient() {
+func ownPolicyWarnings(st *state.State, unit *intent.Object) clusterWarner {
+	if !st.MayUseAmbient() {
 		return nil
 	}
-	r, violation := generate.Decode(plan.IstioResource(set, unit))
+	r, violation := generate.Decode(plan.IstioResource(st, unit))
 	if violation != nil || r.Type.ID != resource.AuthorizationPolicy && len(ambient.Targets(r.Spec)) == 0 {
 		return nil
 	}
@@ -124,18 +124,18 @@ func ownPolicyWarnings(set *state.Set, unit *intent.Object) clusterWarner {
 		return slices.ContainsFunc(ambient.Targets(r.Spec), func(t *apitype.PolicyTargetReference) bool { return t.Name == name })
 	}
 	return func(cluster *intent.Object) (out []string) {
-		for _, path := range plan.ClusterUnits(set, cluster.Path) {
-			spec, isInbound := set.Get(path).Spec.(*intent.InboundSpec)
-			if !isInbound || r.Namespace != set.Namespace(path) && r.Namespace != plan.RootNamespace(cluster.Spec.(*intent.ClusterSpec)) {
+		for _, path := range plan.ClusterUnits(st, cluster.Path) {
+			spec, isService := st.Get(path).Spec.(*intent.ServiceSpec)
+			if !isService || r.Namespace != st.Namespace(path) && r.Namespace != plan.RootNamespace(cluster.Spec.(*intent.ClusterSpec)) {
 				continue
 			}
-			switch hasWaypoint := plan.WaypointOf(set, set.Get(path), cluster) != ""; {
-			case hasWaypoint && judgesPodsOf(r, spec):
+			switch hasWaypoint := plan.WaypointOf(st, st.Get(path), cluster) != ""; {
+			case hasWaypoint && appliesToPodsOf(r, spec):
 				out = append(out, "at the pods of a service with a waypoint it "+seesWaypoint)
 			case !targets(spec.ServiceName):
 			case !hasWaypoint:
 				out = append(out, "nothing enforces it, because service "+spec.ServiceName+" has no waypoint: give its inbound intent an access point or a routing rule")
-			case !targets(naming.Object(set.InboundsOfService(set.Get(path))[0].Path, naming.Main)):
+			case !targets(naming.Object(st.IntentsOfService(st.Get(path))[0].Path, naming.Main)):
 				out = append(out, "it does not apply to calls by the global name of service "+spec.ServiceName+": add the ServiceEntry of that name to its targetRefs")
 			}
 		}
@@ -144,11 +144,11 @@ func ownPolicyWarnings(set *state.Set, unit *intent.Object) clusterWarner {
 }
 
 // limitationWarnings warns of an Istio resource that does not work for the ambient pods of its namespace.
-func limitationWarnings(set *state.Set, unit *intent.Object) clusterWarner {
-	if !set.MayUseAmbient() {
+func limitationWarnings(st *state.State, unit *intent.Object) clusterWarner {
+	if !st.MayUseAmbient() {
 		return nil
 	}
-	r, violation := generate.Decode(plan.IstioResource(set, unit))
+	r, violation := generate.Decode(plan.IstioResource(st, unit))
 	if violation != nil {
 		return nil
 	}
@@ -157,21 +157,21 @@ func limitationWarnings(set *state.Set, unit *intent.Object) clusterWarner {
 		return nil
 	}
 	return warnWhere(limitation, func(cluster *intent.Object) bool {
-		record, groups := cluster.Spec.(*intent.ClusterSpec), set.GroupsInNamespace(r.Namespace, cluster.Path)
+		record, groups := cluster.Spec.(*intent.ClusterSpec), st.GroupsInNamespace(r.Namespace, cluster.Path)
 		isDefault := len(groups) == 0 && record.DataPlane.HasZtunnel()
 		if r.Namespace == plan.RootNamespace(record) { // it applies to all namespaces
-			groups = slices.Collect(set.SelectingCluster(cluster.Path))
+			groups = slices.Collect(st.SelectingCluster(cluster.Path))
 		}
-		return isDefault || slices.ContainsFunc(groups, func(g *intent.Object) bool { return plan.UsesAmbient(set, g, cluster) })
+		return isDefault || slices.ContainsFunc(groups, func(g *intent.Object) bool { return plan.UsesAmbient(st, g, cluster) })
 	})
 }
 
 // sidecarScopeWarnings warns of a group whose ambient pods know more than it asks for.
-func sidecarScopeWarnings(set *state.Set, group *intent.Object) clusterWarner {
-	if !set.MayUseAmbient() || !group.Spec.(*intent.GroupSpec).SidecarScope {
+func sidecarScopeWarnings(st *state.State, group *intent.Object) clusterWarner {
+	if !st.MayUseAmbient() || !group.Spec.(*intent.GroupSpec).SidecarScope {
 		return nil
 	}
 	return warnWhere("sidecarScope has no effect on ambient pods: turn it off when the last sidecar is gone", func(cluster *intent.Object) bool {
-		return plan.UsesAmbient(set, group, cluster)
+		return plan.UsesAmbient(st, group, cluster)
 	})
 }

@@ -6,10 +6,10 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-func clientPlacementWarnings(set *state.Set, inbound *intent.Object) []plan.Problem {
+func clientPlacementWarnings(st *state.State, service *intent.Object) []plan.Problem {
 	var out []plan.Problem
-	for o := range set.List(intent.KindClient, inbound.Path) {
-		if len(set.ClientClusters(o)) == 0 && !set.IsOutsideClient(o) {
+	for o := range st.List(intent.KindClient, service.Path) {
+		if len(st.ClientClusters(o)) == 0 && !st.IsOutsideClient(o) {
 			app := o.Spec.(*intent.ClientSpec).App
 			out = append(out, plan.NewProblem(o.Path, "its app %s is placed on no registered cluster, so nothing is generated for it: add it to the placements of its group", app))
 		}
@@ -20,13 +20,13 @@ func clientPlacementWarnings(set *state.Set, inbound *intent.Object) []plan.Prob
 // clientIdentityWarnings warns of clients that are recognized only by the namespace of
 // their group, so that every workload there is accepted. A client that lists namespaces
 // or CIDRs asks for that itself.
-func clientIdentityWarnings(set *state.Set, inbound *intent.Object) []plan.Problem {
-	if !intent.RestrictsCallers(inbound) {
+func clientIdentityWarnings(st *state.State, service *intent.Object) []plan.Problem {
+	if !intent.RestrictsCallers(service) {
 		return nil
 	}
 	var out []plan.Problem
-	for o := range set.List(intent.KindClient, inbound.Path) {
-		c := plan.NewClient(set, o)
+	for o := range st.List(intent.KindClient, service.Path) {
+		c := plan.NewClient(st, o)
 		if c.ServiceAccount == "" && len(c.Spec.Namespaces) == 0 && len(c.Spec.CIDRs) == 0 && len(c.Namespaces) > 0 {
 			out = append(out, plan.NewProblem(c.Path, "it is recognized only by namespace %s, so every workload there may make the same calls: give it a serviceAccount", c.Namespaces[0]))
 		}
@@ -36,30 +36,30 @@ func clientIdentityWarnings(set *state.Set, inbound *intent.Object) []plan.Probl
 
 // missingClientWarnings warns of a service that nobody may call, and of clients that may call
 // nothing.
-func missingClientWarnings(set *state.Set, inbound *intent.Object) []plan.Problem {
-	if !intent.RestrictsCallers(inbound) {
+func missingClientWarnings(st *state.State, service *intent.Object) []plan.Problem {
+	if !intent.RestrictsCallers(service) {
 		return nil
 	}
 	var out []plan.Problem
-	for o := range set.List(intent.KindClient, inbound.Path) {
-		c := plan.NewClient(set, o)
+	for o := range st.List(intent.KindClient, service.Path) {
+		c := plan.NewClient(st, o)
 		allow, _ := c.SplitByAction()
-		if len(allow) == 0 && set.RestrictsClient(o) {
+		if len(allow) == 0 && st.RestrictsClient(o) {
 			out = append(out, plan.Problem{Intent: o.Path, Message: "it has no ALLOW access point, so it may call nothing: declare one, or set its access to all"})
 		}
 	}
-	if isExposed := inbound.Spec.(*intent.InboundSpec).ExternalSupport; !isExposed && hasNoClient(set, inbound) && len(set.ServerClusters(inbound)) > 0 {
-		out = append(out, plan.Problem{Intent: inbound.Path, Message: "no client is declared, so nobody inside the mesh may call it: declare one, or set its authorization to audit or open"})
-	} else if isExposed && set.RestrictsAddresses(inbound) && len(set.ClientsWithCIDRs(inbound.Path)) == 0 {
-		out = append(out, plan.Problem{Intent: inbound.Path, Message: "no client has cidrs, so with external.clientsOnly nobody outside the mesh may call it: declare one, or remove that field"})
+	if isExposed := service.Spec.(*intent.ServiceSpec).ExternalSupport; !isExposed && hasNoClient(st, service) && len(st.ServerClusters(service)) > 0 {
+		out = append(out, plan.Problem{Intent: service.Path, Message: "no client is declared, so nobody inside the mesh may call it: declare one, or set its authorization to audit or open"})
+	} else if isExposed && st.RestrictsAddresses(service) && len(st.ClientsWithCIDRs(service.Path)) == 0 {
+		out = append(out, plan.Problem{Intent: service.Path, Message: "no client has cidrs, so with external.clientsOnly nobody outside the mesh may call it: declare one, or remove that field"})
 	}
 	return out
 }
 
-// hasNoClient reports whether no inbound of a service has a client.
-func hasNoClient(set *state.Set, inbound *intent.Object) bool {
-	for _, in := range set.InboundsOfService(inbound) {
-		for range set.List(intent.KindClient, in.Path) {
+// hasNoClient reports whether no service intent of a service has a client.
+func hasNoClient(st *state.State, service *intent.Object) bool {
+	for _, in := range st.IntentsOfService(service) {
+		for range st.List(intent.KindClient, in.Path) {
 			return false
 		}
 	}

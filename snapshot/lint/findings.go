@@ -18,12 +18,12 @@ import (
 // Findings returns the findings of Istio's analyzers in all objects that each cluster gets. They judge
 // the objects that people and external generators wrote, so clusters without such objects have no
 // findings. Once it has analyzed most objects, it only counts the remaining clusters. It fails only if ctx ends.
-func Findings(ctx context.Context, set *state.Set, clusters []intent.Path, most int) (found map[intent.Path][]analysis.Finding, leftOut int, err error) {
+func Findings(ctx context.Context, st *state.State, clusters []intent.Path, most int) (found map[intent.Path][]analysis.Finding, leftOut int, err error) {
 	found = map[intent.Path][]analysis.Finding{}
-	if set.Len(intent.KindIstioResource)+set.Len(intent.KindGeneratorResult) == 0 {
+	if st.Len(intent.KindIstioResource)+st.Len(intent.KindGeneratorResult) == 0 {
 		return found, 0, nil
 	}
-	fleet, d := newFleet(set), diff.New(set, set, nil)
+	fleet, d := newFleet(st), diff.New(st, st, nil)
 	known := map[string][]analysis.Finding{} // clusters with the same objects share the work
 	analyzed := 0
 	for _, cluster := range clusters {
@@ -41,7 +41,7 @@ func Findings(ctx context.Context, set *state.Set, clusters []intent.Path, most 
 			continue
 		}
 		if !isKnown {
-			objects := c.configsOf(set, c.unchanged)
+			objects := c.configsOf(st, c.unchanged)
 			findings = analysis.Analyze(objects, false)
 			known[key], analyzed = findings, analyzed+len(objects)
 		}
@@ -108,10 +108,10 @@ type clusterChange struct {
 // key is equal for clusters in which the analyzers would see the same objects.
 func (c *clusterChange) key() string {
 	key := make([]byte, 0, 256)
-	add := func(set *state.Set, units []intent.Path) {
-		record := set.Get(c.cluster)
+	add := func(st *state.State, units []intent.Path) {
+		record := st.Get(c.cluster)
 		for _, unit := range units {
-			key = binary.AppendUvarint(key, uint64(c.Classifier(set, set.Get(unit), plan.AllParts).ClassOf(record).ID))
+			key = binary.AppendUvarint(key, uint64(c.Classifier(st, st.Get(unit), plan.AllParts).ClassOf(record).ID))
 		}
 		key = append(key, 0)
 	}
@@ -122,9 +122,9 @@ func (c *clusterChange) key() string {
 }
 
 // configsOf returns the cluster's objects for several units.
-func (c *clusterChange) configsOf(set *state.Set, units []intent.Path) (out []resource.Config) {
+func (c *clusterChange) configsOf(st *state.State, units []intent.Path) (out []resource.Config) {
 	for _, unit := range units {
-		out = append(out, c.Classifier(set, set.Get(unit), plan.AllParts).ClassOf(set.Get(c.cluster)).Output().Configs...)
+		out = append(out, c.Classifier(st, st.Get(unit), plan.AllParts).ClassOf(st.Get(c.cluster)).Output().Configs...)
 	}
 	return out
 }
@@ -132,9 +132,9 @@ func (c *clusterChange) configsOf(set *state.Set, units []intent.Path) (out []re
 // clusterChanges returns the changes of all clusters that get objects of some units.
 func clusterChanges(d *diff.Diff, changed, related []intent.Path) map[intent.Path]*clusterChange {
 	out := map[intent.Path]*clusterChange{}
-	each := func(set *state.Set, add func(c *clusterChange, unit intent.Path)) {
+	each := func(st *state.State, add func(c *clusterChange, unit intent.Path)) {
 		for _, unit := range changed {
-			for _, cluster := range d.Clusters(set, set.Get(unit)) {
+			for _, cluster := range d.Clusters(st, st.Get(unit)) {
 				if out[cluster] == nil {
 					out[cluster] = &clusterChange{Diff: d, cluster: cluster}
 				}
@@ -174,15 +174,15 @@ const maxRelated = 200
 
 // relatedUnits lists the other units that analyzers may compare with changed ones, which are in path order.
 // It is false if that may be any.
-func relatedUnits(old, next *state.Set, changed []intent.Path) (related []intent.Path, areKnown bool) {
+func relatedUnits(old, next *state.State, changed []intent.Path) (related []intent.Path, areKnown bool) {
 	found := map[intent.Path]bool{}
-	for _, set := range []*state.Set{old, next} {
+	for _, st := range []*state.State{old, next} {
 		for _, path := range changed {
-			unit := set.Get(path)
+			unit := st.Get(path)
 			if unit == nil {
 				continue
 			}
-			others, ok := set.RelatedByHost(unit, maxRelated)
+			others, ok := st.RelatedByHost(unit, maxRelated)
 			for _, other := range others {
 				if _, isChanged := slices.BinarySearch(changed, other); !isChanged && next.Get(other) != nil {
 					found[other] = true

@@ -61,7 +61,7 @@ func TestNewFindings(t *testing.T) {
 		}},
 		{"the cause is gone", []intent.Op{putVirtualService(t, "two", "b.example", "cart", 0, 1)}, nil},
 		{"a route for the global name of a service", []intent.Op{putVirtualService(t, "five", "d.example", global, 0, 1)}, nil},
-		{"the service is deleted", []intent.Op{fleettest.RemoveOp(fleettest.InboundPath(0, 0))}, []string{
+		{"the service is deleted", []intent.Op{fleettest.RemoveOp(fleettest.ServicePath(0, 0))}, []string{
 			"Istio resource five on edge/c0, edge/c1: IST0101: Referenced host not found: \"" + global + "\"",
 		}},
 		{"a route for the Kubernetes name of a service", []intent.Op{putVirtualService(t, "six", kubernetes, "cart", 0, 1)}, nil},
@@ -125,13 +125,13 @@ func TestRelatedUnitsAreEnough(t *testing.T) {
 		"DestinationRule": `{"host":%[1]q,"subsets":[{"name":"v1"}]}`,
 	}
 	rapid.Check(t, func(rt *rapid.T) {
-		set, cluster := fleettest.Fleet(t, 2).Set(), fleettest.ClusterPath(1)
+		st, cluster := fleettest.Fleet(t, 2).State(), fleettest.ClusterPath(1)
 		for i := range 8 {
 			op := putVirtualService(t, fmt.Sprint("o", i), "", "", 1)
 			r := &op.Object.Spec.(*intent.IstioResourceSpec).Resource
 			r.Kind = rapid.SampledFrom(slices.Sorted(maps.Keys(specs))).Draw(rt, "kind")
 			r.Spec = fmt.Appendf(nil, specs[r.Kind], hosts.Draw(rt, "host"), hosts.Draw(rt, "other"))
-			next, _, err := rules.Apply(set, rules.Command{Kind: rules.Transact, Ops: []intent.Op{op}})
+			next, _, err := rules.Apply(st, rules.Command{Kind: rules.Transact, Ops: []intent.Op{op}})
 			if err != nil {
 				continue // the host is taken
 			}
@@ -144,12 +144,12 @@ func TestRelatedUnitsAreEnough(t *testing.T) {
 				}
 				return out
 			}
-			if related, ok := relatedUnits(set, next, []intent.Path{op.Path}); ok {
+			if related, ok := relatedUnits(st, next, []intent.Path{op.Path}); ok {
 				if want, got := codes(plan.ClusterUnits(next, cluster)), codes(append(related, op.Path)); !slices.Equal(want, got) {
 					rt.Fatalf("%s %s: found %v, want %v", r.Kind, r.Spec, got, want)
 				}
 			}
-			set = next
+			st = next
 		}
 	})
 }
@@ -167,8 +167,8 @@ func BenchmarkNewFindings(b *testing.B) {
 		}
 		for name, op := range map[string]intent.Op{
 			"resource": putVirtualService(b, "new", "new.example", "cart", 0, 1),
-			"service":  fleettest.PutOp(b, fleettest.InboundPath(0, services), fleettest.InboundSpec(services)),
-			"policy":   fleettest.PutOp(b, fleettest.InboundPath(0, 0)+"/clients/c/access-points/ap", fleettest.AccessPointSpec("POST")),
+			"service":  fleettest.PutOp(b, fleettest.ServicePath(0, services), fleettest.ServiceSpec(services)),
+			"policy":   fleettest.PutOp(b, fleettest.ServicePath(0, 0)+"/clients/c/access-points/ap", fleettest.AccessPointSpec("POST")),
 		} {
 			before, next, changes := m.MustChange(b, op)
 			b.Run(fmt.Sprint(name, "/", services), func(b *testing.B) {

@@ -18,12 +18,12 @@ type Warning struct {
 	Clusters []intent.Path // that have the problem; none for a warning about the intent itself
 }
 
-// FirstWriteWarnings returns all of [WriteWarnings] for a write that creates some objects of a Set in an
+// FirstWriteWarnings returns all of [WriteWarnings] for a write that creates some objects of a State in an
 // empty store, in the order of their intents. unanalyzed is the number of clusters that Istio's analyzers
 // skipped. It fails only if ctx ends.
-func FirstWriteWarnings(ctx context.Context, set *state.Set, paths []intent.Path) (warnings []Warning, unanalyzed int, err error) {
-	empty := state.NewSet()
-	w, err := collectWarnings(ctx, diff.New(empty, set, empty.ChangesTo(set, paths)), nil)
+func FirstWriteWarnings(ctx context.Context, st *state.State, paths []intent.Path) (warnings []Warning, unanalyzed int, err error) {
+	empty := state.New()
+	w, err := collectWarnings(ctx, diff.New(empty, st, empty.ChangesTo(st, paths)), nil)
 	if err != nil {
 		return nil, 0, err
 	}

@@ -8,35 +8,35 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// A fleet remembers which clusters of a Set are equal, while one request is judged.
+// A fleet remembers which clusters of a State are equal, while one request is judged.
 type fleet struct {
-	set      *state.Set
-	classify plan.VariantFunc
-	variants map[*intent.Object]plan.Variant
-	units    map[plan.Variant][]intent.Path
+	state    *state.State
+	classify plan.ClassFunc
+	classes  map[*intent.Object]plan.ClusterClass
+	units    map[plan.ClusterClass][]intent.Path
 }
 
-func newFleet(set *state.Set) *fleet {
-	return &fleet{set, plan.ClusterVariants(set), map[*intent.Object]plan.Variant{}, map[plan.Variant][]intent.Path{}}
+func newFleet(st *state.State) *fleet {
+	return &fleet{st, plan.ClusterClasses(st), map[*intent.Object]plan.ClusterClass{}, map[plan.ClusterClass][]intent.Path{}}
 }
 
-// variantOf returns a cluster's variant in [plan.ClusterVariants].
-func (f *fleet) variantOf(cluster *intent.Object) plan.Variant {
-	variant, isKnown := f.variants[cluster]
+// classOf returns a cluster's class in [plan.ClusterClasses].
+func (f *fleet) classOf(cluster *intent.Object) plan.ClusterClass {
+	class, isKnown := f.classes[cluster]
 	if !isKnown {
-		variant = f.classify(cluster)
-		f.variants[cluster] = variant
+		class = f.classify(cluster)
+		f.classes[cluster] = class
 	}
-	return variant
+	return class
 }
 
 // unitsOf returns the [plan.ClusterUnits] of an existing cluster. Callers must not modify them.
 func (f *fleet) unitsOf(cluster intent.Path) []intent.Path {
-	variant := f.variantOf(f.set.Get(cluster))
-	units, isKnown := f.units[variant]
+	class := f.classOf(f.state.Get(cluster))
+	units, isKnown := f.units[class]
 	if !isKnown {
-		units = slices.Clip(plan.ClusterUnits(f.set, cluster))
-		f.units[variant] = units
+		units = slices.Clip(plan.ClusterUnits(f.state, cluster))
+		f.units[class] = units
 	}
 	return units
 }

@@ -17,12 +17,12 @@ import (
 
 // istioResourceWarnings warns of an Istio resource that no cluster gets, and passes on the
 // warnings of Istio's validation.
-func istioResourceWarnings(set *state.Set, unit *intent.Object) []plan.Problem {
+func istioResourceWarnings(st *state.State, unit *intent.Object) []plan.Problem {
 	var out []plan.Problem
-	if len(plan.UnitClusters(set, unit)) == 0 {
+	if len(plan.UnitClusters(st, unit)) == 0 {
 		out = append(out, plan.Problem{Intent: unit.Path, Message: "its selector matches no registered cluster, so no cluster gets it"})
 	}
-	if r, violation := generate.Decode(plan.IstioResource(set, unit)); violation == nil {
+	if r, violation := generate.Decode(plan.IstioResource(st, unit)); violation == nil {
 		if warning, err := check.ValidateWithWarning(r); err == nil && warning != "" {
 			out = append(out, plan.Problem{Intent: unit.Path, Message: "Istio warns: " + warning})
 		}
@@ -32,16 +32,16 @@ func istioResourceWarnings(set *state.Set, unit *intent.Object) []plan.Problem {
 
 // sharedAddressWarnings warns of a ServiceEntry with the address and port of another one for other
 // hosts. A proxy has one listener for both, which can tell hosts apart only in HTTP requests.
-func sharedAddressWarnings(set *state.Set, unit *intent.Object) (out []plan.Problem) {
-	entry, namespaces := serviceEntryOf(set, unit)
+func sharedAddressWarnings(st *state.State, unit *intent.Object) (out []plan.Problem) {
+	entry, namespaces := serviceEntryOf(st, unit)
 	for _, address := range entry.GetAddresses() {
-		for other := range set.ResourcesWithAddress(address) {
-			theirs, theirNamespaces := serviceEntryOf(set, other)
+		for other := range st.ResourcesWithAddress(address) {
+			theirs, theirNamespaces := serviceEntryOf(st, other)
 			port, isShared := sharedConnectionPort(entry, theirs)
 			if !isShared || slices.Equal(entry.Hosts, theirs.Hosts) || !shareNamespace(namespaces, theirNamespaces) {
 				continue
 			}
-			if state.HaveCommonCluster(plan.UnitClusters(set, unit), plan.UnitClusters(set, other)) {
+			if state.HaveCommonCluster(plan.UnitClusters(st, unit), plan.UnitClusters(st, other)) {
 				out = append(out, plan.NewProblem(unit.Path, "its ServiceEntry has address %s and port %d, and so has that of %s: "+
 					"proxies send the connections to both to one of them: give each its own address", address, port, other.Path))
 			}
@@ -51,11 +51,11 @@ func sharedAddressWarnings(set *state.Set, unit *intent.Object) (out []plan.Prob
 }
 
 // serviceEntryOf returns the ServiceEntry of an Istio resource, or nil, and the namespaces that see it.
-func serviceEntryOf(set *state.Set, unit *intent.Object) (entry *networking.ServiceEntry, namespaces []string) {
+func serviceEntryOf(st *state.State, unit *intent.Object) (entry *networking.ServiceEntry, namespaces []string) {
 	if unit.Spec.(*intent.IstioResourceSpec).Resource.Kind != resource.Types[resource.ServiceEntry].Kind { // decoding is costly
 		return nil, nil
 	}
-	r, violation := generate.Decode(plan.IstioResource(set, unit))
+	r, violation := generate.Decode(plan.IstioResource(st, unit))
 	if violation != nil {
 		return nil, nil
 	}
@@ -88,7 +88,7 @@ func shareNamespace(a, b []string) bool {
 const firstWithoutWasmPlugins = 30
 
 // wasmPluginWarnings warns of a WasmPlugin that istiods get over xDS, and don't use.
-func wasmPluginWarnings(_ *state.Set, unit *intent.Object) clusterWarner {
+func wasmPluginWarnings(_ *state.State, unit *intent.Object) clusterWarner {
 	spec := unit.Spec.(*intent.IstioResourceSpec)
 	if spec.Resource.Kind != resource.Types[resource.WasmPlugin].Kind {
 		return nil
@@ -100,8 +100,8 @@ func wasmPluginWarnings(_ *state.Set, unit *intent.Object) clusterWarner {
 
 // addresslessEntryWarnings warns of a ServiceEntry that would get a port's calls for all hosts. In the API
 // server istiod would allocate an address for it, but it allocates none for the objects of a config source.
-func addresslessEntryWarnings(set *state.Set, unit *intent.Object) clusterWarner {
-	entry, _ := serviceEntryOf(set, unit)
+func addresslessEntryWarnings(st *state.State, unit *intent.Object) clusterWarner {
+	entry, _ := serviceEntryOf(st, unit)
 	if entry == nil || len(entry.Addresses) > 0 || entry.Resolution == networking.ServiceEntry_NONE {
 		return nil
 	}

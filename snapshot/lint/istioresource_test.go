@@ -21,11 +21,11 @@ func TestCompetingRawObjects(t *testing.T) {
 		return put(i, "ServiceEntry", fmt.Sprintf(`{"hosts":["h%d.example"],"addresses":[%q],"ports":[{"number":9000,"name":"p","protocol":%q}],"resolution":"DNS"}`, i, address, protocol))
 	}
 	const rule = `{"host":"svc7.shop.mesh.internal"%s}`
-	service := fleettest.PutOp(t, fleettest.InboundPath(0, 7), fleettest.InboundSpec(7))
+	service := fleettest.PutOp(t, fleettest.ServicePath(0, 7), fleettest.ServiceSpec(7))
 	for _, test := range []struct {
-		name             string
-		first, second    intent.Op
-		refusal, warning string
+		name               string
+		first, second      intent.Op
+		rejection, warning string
 	}{
 		{"a rule for a global name", service, put(1, "DestinationRule", fmt.Sprintf(rule, "")), "is the global name of", ""},
 		{"a global name for a rule", put(1, "DestinationRule", fmt.Sprintf(rule, "")), service, "has the DestinationRule in", ""},
@@ -38,9 +38,9 @@ func TestCompetingRawObjects(t *testing.T) {
 			m := fleettest.Clusters(t, 1)
 			m.MustApply(t, fleettest.GroupOps(t, 0, fleettest.GroupSpec("shop", 0, 0))...)
 			m.MustApply(t, test.first)
-			if test.refusal != "" {
-				if err := m.Apply(test.second); err == nil || !strings.Contains(err.Error(), test.refusal) {
-					t.Errorf("the write ends with %v, want %q", err, test.refusal)
+			if test.rejection != "" {
+				if err := m.Apply(test.second); err == nil || !strings.Contains(err.Error(), test.rejection) {
+					t.Errorf("the write ends with %v, want %q", err, test.rejection)
 				}
 				return
 			}

@@ -25,7 +25,7 @@ func (w *accessPointWarner) warnOfEncodedPaths(ap *plan.AccessPoint) {
 		return
 	}
 	type encodingKey struct{}
-	clusters := state.SummarizeClusters(w.set, w.set.Placement(w.inbound.Path.Group(), w.spec.App), encodingKey{}, func(servers []*intent.Object) (out []intent.Path) {
+	clusters := state.SummarizeClusters(w.state, w.state.Placement(w.service.Path.Group(), w.spec.App), encodingKey{}, func(servers []*intent.Object) (out []intent.Path) {
 		for _, c := range servers {
 			if !c.Spec.(*intent.ClusterSpec).Istio.DecodesSlashes() {
 				out = append(out, c.Path)
@@ -35,7 +35,7 @@ func (w *accessPointWarner) warnOfEncodedPaths(ap *plan.AccessPoint) {
 	})
 	if len(clusters) > 0 {
 		w.warn(ap.Path, "%s, because Istio does not decode slashes on %s: set meshConfig.pathNormalization to %s there, and remove istio.pathNormalization from the cluster's record",
-			consequence, w.set.DescribeClusters(clusters), intent.DecodeAndMergeSlashes)
+			consequence, w.state.DescribeClusters(clusters), intent.DecodeAndMergeSlashes)
 	}
 }
 

@@ -28,7 +28,7 @@ func TestEncodedPaths(t *testing.T) {
 		cluster.Istio = &intent.IstioInstall{PathNormalization: c.normalization}
 		m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(0), cluster))
 		point := &intent.AccessPointSpec{Action: c.action, URL: []string{c.path}, Access: []string{"PUT"}}
-		warnings, err := validateWrite(t, m, nil, fleettest.PutOp(t, fleettest.InboundPath(0, 0)+"/clients/c/access-points/paths", point))
+		warnings, err := validateWrite(t, m, nil, fleettest.PutOp(t, fleettest.ServicePath(0, 0)+"/clients/c/access-points/paths", point))
 		if err != nil {
 			t.Fatal(err)
 		}

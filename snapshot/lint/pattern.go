@@ -13,16 +13,16 @@ import (
 const maxQuietList = 100
 
 // longListWarnings warns of clients whose trust domains are many, and are not replaced by a pattern.
-func longListWarnings(set *state.Set, inbound *intent.Object) (out []plan.Problem) {
-	if spec := inbound.Spec.(*intent.InboundSpec); spec.ExactPrincipals || !spec.HasSidecar() || !intent.RestrictsCallers(inbound) {
+func longListWarnings(st *state.State, service *intent.Object) (out []plan.Problem) {
+	if spec := service.Spec.(*intent.ServiceSpec); spec.ExactPrincipals || !spec.HasSidecar() || !intent.RestrictsCallers(service) {
 		return nil
 	}
-	for client := range set.List(intent.KindClient, inbound.Path) {
-		if plan.ClientDomains(set, client).LongestList <= maxQuietList {
+	for client := range st.List(intent.KindClient, service.Path) {
+		if plan.ClientDomains(st, client).LongestList <= maxQuietList {
 			continue
 		}
 		fix := "give the clusters that may call a suffix of their own, as in NAME.shops.example"
-		if plan.NewClient(set, client).ServiceAccount == "" {
+		if plan.NewClient(st, client).ServiceAccount == "" {
 			fix = "give it a serviceAccount, which a pattern needs"
 		}
 		out = append(out, plan.NewProblem(client.Path, "its policy lists more than %d trust domains, which slows each call, and each new one ends the service's open connections: %s", maxQuietList, fix))
@@ -32,7 +32,7 @@ func longListWarnings(set *state.Set, inbound *intent.Object) (out []plan.Proble
 
 // unregisteredDomainWarnings warns of clusters whose trust domains leave the records and still match a
 // pattern. The writer may believe that the deletion shuts them out.
-func unregisteredDomainWarnings(next *state.Set, changes []state.Change) (out []plan.Problem) {
+func unregisteredDomainWarnings(next *state.State, changes []state.Change) (out []plan.Problem) {
 	var patterns []state.DomainPattern
 	hasPatterns := false
 	for _, c := range changes {
@@ -54,10 +54,10 @@ func unregisteredDomainWarnings(next *state.Set, changes []state.Change) (out []
 	return out
 }
 
-func enforcedPatterns(set *state.Set) (patterns []state.DomainPattern) {
-	for client := range set.ClientsPlacedByLabel() {
-		if intent.RestrictsCallers(set.Get(client.Path.Inbound())) {
-			patterns = append(patterns, plan.ClientDomains(set, client).Patterns...)
+func enforcedPatterns(st *state.State) (patterns []state.DomainPattern) {
+	for client := range st.ClientsPlacedByLabel() {
+		if intent.RestrictsCallers(st.Get(client.Path.Service())) {
+			patterns = append(patterns, plan.ClientDomains(st, client).Patterns...)
 		}
 	}
 	return patterns

@@ -37,9 +37,9 @@ func TestUnregisteredDomainWarnings(t *testing.T) {
 }
 
 func TestLongListWarnings(t *testing.T) {
-	m, path := fleettest.Shops(t, fleettest.Chain{Shops: 4 * (maxQuietList + 1), HasTrustDomains: true}), fleettest.ChainInbound("central-0")
-	inbound := func(scope intent.Scope, isExact bool) intent.Op {
-		spec := fleettest.ChainInboundSpec("central-0")
+	m, path := fleettest.Shops(t, fleettest.Chain{Shops: 4 * (maxQuietList + 1), HasTrustDomains: true}), fleettest.ChainService("central-0")
+	service := func(scope intent.Scope, isExact bool) intent.Op {
+		spec := fleettest.ChainServiceSpec("central-0")
 		spec.Scope, spec.ExactPrincipals = scope, isExact
 		return fleettest.PutOp(t, path, spec)
 	}
@@ -49,13 +49,13 @@ func TestLongListWarnings(t *testing.T) {
 		op    intent.Op
 		want  string
 	}{
-		{"a pattern", inbound(intent.ScopeFleet, false), ""},
-		{"a quarter of the shops", inbound(intent.ScopeRegion, false), "give the clusters that may call a suffix of their own"},
+		{"a pattern", service(intent.ScopeFleet, false), ""},
+		{"a quarter of the shops", service(intent.ScopeRegion, false), "give the clusters that may call a suffix of their own"},
 		{"no service account", fleettest.PutOp(t, path+"/clients/local-0", noAccount), "give it a serviceAccount"},
-		{"a list on purpose", inbound("", true), ""},
+		{"a list on purpose", service("", true), ""},
 	} {
 		m.MustApply(t, step.op)
-		got := longListWarnings(m.Set(), m.Set().Get(path))
+		got := longListWarnings(m.State(), m.State().Get(path))
 		if step.want == "" && len(got) > 0 || step.want != "" && (len(got) != 1 || !strings.Contains(got[0].Message, step.want)) {
 			t.Errorf("%s has the warnings %v, want %q", step.write, got, step.want)
 		}

@@ -27,12 +27,12 @@ func PublicSuffix(host string) string {
 
 // publicNameWarnings warns of a global name that public DNS may answer for. A proxy forgets the name when
 // its app is no longer a client, and a pod without DNS capture never knows it.
-func publicNameWarnings(set *state.Set, inbound *intent.Object) []plan.Problem {
-	host := set.Host(inbound)
+func publicNameWarnings(st *state.State, service *intent.Object) []plan.Problem {
+	host := st.Host(service)
 	suffix := PublicSuffix(host)
-	if suffix == "" || !inbound.Spec.(*intent.InboundSpec).IsInMesh() {
+	if suffix == "" || !service.Spec.(*intent.ServiceSpec).IsInMesh() {
 		return nil
 	}
-	return []plan.Problem{plan.NewProblem(inbound.Path, "its global name %s is under the public suffix %s. A pod whose proxy does not know the name, such as a revoked client, "+
+	return []plan.Problem{plan.NewProblem(service.Path, "its global name %s is under the public suffix %s. A pod whose proxy does not know the name, such as a revoked client, "+
 		"asks public DNS, and sends its calls and tokens in plain text to the domain's owner: set a globalName under internal, which nobody can register", host, suffix)}
 }

@@ -10,14 +10,14 @@ import (
 
 // renameWarnings warns about each deleted service whose pods get a new service with a different host.
 // Gateways keep no routes to a deleted service, so its callers are cut off at once.
-func renameWarnings(old, next *state.Set, changes []state.Change) (out []plan.Problem) {
+func renameWarnings(old, next *state.State, changes []state.Change) (out []plan.Problem) {
 	for _, c := range changes {
 		was := old.Get(c.Path)
-		if was == nil || was.Kind() != intent.KindInbound || next.Successor(old, was) != nil {
+		if was == nil || was.Kind() != intent.KindService || next.Successor(old, was) != nil {
 			continue
 		}
 		host := old.Host(was)
-		services := slices.Collect(next.InboundsSelecting(old.Namespace(c.Path), was.Spec.(*intent.InboundSpec).AppLabel))
+		services := slices.Collect(next.ServicesSelecting(old.Namespace(c.Path), was.Spec.(*intent.ServiceSpec).AppLabel))
 		services = slices.DeleteFunc(services, func(o *intent.Object) bool { return old.Get(o.Path) != nil })
 		keepsHost := slices.ContainsFunc(services, func(o *intent.Object) bool { return next.Host(o) == host })
 		if len(services) == 0 || keepsHost {

@@ -12,12 +12,12 @@ import (
 
 // routeWarnings finds routing rules that no call can reach, because an earlier rule
 // matches every call that they match. It warns of both rules.
-func routeWarnings(set *state.Set, inbound *intent.Object) []plan.Problem {
-	inbounds := set.InboundsOfService(inbound)
-	rules := plan.RoutingRules(set, inbounds)
+func routeWarnings(st *state.State, service *intent.Object) []plan.Problem {
+	services := st.IntentsOfService(service)
+	rules := plan.RoutingRules(st, services)
 	// On ports where proxies don't parse HTTP, connections follow the first rule
 	// for every call that has a split. So a rule without a split does not hide it.
-	connections := slices.ContainsFunc(intent.ServiceSpec(inbounds).AllPorts(), func(p intent.ServicePort) bool { return !p.Protocol.IsHTTP() })
+	connections := slices.ContainsFunc(intent.MergeServiceSpecs(services).AllPorts(), func(p intent.ServicePort) bool { return !p.Protocol.IsHTTP() })
 	var out []plan.Problem
 	for i, r := range rules {
 		for _, before := range rules[:i] {
@@ -30,7 +30,7 @@ func routeWarnings(set *state.Set, inbound *intent.Object) []plan.Problem {
 			}
 		}
 	}
-	return slices.DeleteFunc(out, func(p plan.Problem) bool { return !p.Intent.IsWithin(inbound.Path) })
+	return slices.DeleteFunc(out, func(p plan.Problem) bool { return !p.Intent.IsWithin(service.Path) })
 }
 
 // coversRule reports whether a rule certainly matches every call that another one

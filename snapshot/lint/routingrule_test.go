@@ -45,7 +45,7 @@ func TestRouteWarnings(t *testing.T) {
 		t.Run(test.name, func(t *testing.T) {
 			const group = "/v2/projects/p/composite-apps/a/v1/deployment-intent-groups/g"
 			const in = group + "/traffic-group-intents/t/inbound-intents/in"
-			set := state.NewSet()
+			st := state.New()
 			n := 0
 			put := func(path, spec string) {
 				t.Helper()
@@ -54,7 +54,7 @@ func TestRouteWarnings(t *testing.T) {
 					t.Fatal(err)
 				}
 				n++
-				set = fleettest.PutJSON(t, set, n, path, body)
+				st = fleettest.PutJSON(t, st, n, path, body)
 			}
 			put(group, `{namespace: shop}`)
 			put(group+"/traffic-group-intents/t", `{}`)
@@ -64,7 +64,7 @@ func TestRouteWarnings(t *testing.T) {
 				put(in+"/routing-rules/"+name, spec)
 			}
 			var shadowed, shadows []string
-			for _, p := range routeWarnings(set, set.Get(in)) {
+			for _, p := range routeWarnings(st, st.Get(in)) {
 				_, other, _ := strings.Cut(p.Message, "routing rule ")
 				if strings.HasPrefix(p.Message, "no call reaches it") {
 					shadowed = append(shadowed, p.Intent.Name()+" "+other[:1])

@@ -12,8 +12,8 @@ import (
 
 // targetPortWarnings warns of policies that may refuse more calls than their intents say, because a
 // port has no targetPort. A service without a mesh needs none: its Service is generated.
-func targetPortWarnings(set *state.Set, inbound *intent.Object) (out []plan.Problem) {
-	spec := inbound.Spec.(*intent.InboundSpec)
+func targetPortWarnings(st *state.State, service *intent.Object) (out []plan.Problem) {
+	spec := service.Spec.(*intent.ServiceSpec)
 	unknown := plan.PortsWithoutTarget(spec.AllPorts())
 	if len(unknown) == 0 || !spec.IsInMesh() {
 		return nil
@@ -21,13 +21,13 @@ func targetPortWarnings(set *state.Set, inbound *intent.Object) (out []plan.Prob
 	warnOfAssumption := func(p intent.Path, ports []string) {
 		out = append(out, plan.NewProblem(p, "calls to ports %s are refused if the Service maps them to other ports of the pods: give each its targetPort in the inbound intent", strings.Join(ports, ", ")))
 	}
-	if admitsByPort(set, inbound) {
-		warnOfAssumption(inbound.Path, unknown)
+	if admitsByPort(st, service) {
+		warnOfAssumption(service.Path, unknown)
 	}
-	if !spec.HasSidecar() || !intent.RestrictsCallers(inbound) {
+	if !spec.HasSidecar() || !intent.RestrictsCallers(service) {
 		return out
 	}
-	for o := range set.List(intent.KindAccessPoint, inbound.Path) {
+	for o := range st.List(intent.KindAccessPoint, service.Path) {
 		ap := o.Spec.(*intent.AccessPointSpec)
 		if ap.Action == intent.Deny {
 			if ports := plan.OverdeniedPorts(spec, ap); len(ports) > 0 {
@@ -45,17 +45,17 @@ func targetPortWarnings(set *state.Set, inbound *intent.Object) (out []plan.Prob
 	return out
 }
 
-// admitsByPort reports whether the callers of an inbound are admitted to its own ports only: by a NetworkPolicy,
-// by a policy for some of several ports, or beside another inbound of the same pods.
-func admitsByPort(set *state.Set, inbound *intent.Object) bool {
-	spec, isRestricted := inbound.Spec.(*intent.InboundSpec), intent.RestrictsCallers(inbound)
+// admitsByPort reports whether the callers of a service are admitted to its own ports only: by a NetworkPolicy,
+// by a policy for some of several ports, or beside another service of the same pods.
+func admitsByPort(st *state.State, service *intent.Object) bool {
+	spec, isRestricted := service.Spec.(*intent.ServiceSpec), intent.RestrictsCallers(service)
 	exposures, _ := spec.Exposures()
 	if isRestricted && (!spec.HasSidecar() || len(exposures) > 0 && len(exposures) < len(spec.AllPorts())) {
 		return true
 	}
-	for other := range set.InboundsWithSamePods(inbound) {
-		acceptsPlainText := spec.TLSMode() != intent.TLSMutual && other.Spec.(*intent.InboundSpec).TLSMode() == intent.TLSMutual
-		if runTogether(set, inbound, other) && (isRestricted || intent.RestrictsCallers(other) || acceptsPlainText) {
+	for other := range st.ServicesWithSamePods(service) {
+		acceptsPlainText := spec.TLSMode() != intent.TLSMutual && other.Spec.(*intent.ServiceSpec).TLSMode() == intent.TLSMutual
+		if runTogether(st, service, other) && (isRestricted || intent.RestrictsCallers(other) || acceptsPlainText) {
 			return true
 		}
 	}

@@ -11,35 +11,35 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// sidecarCallerClusters lists the clusters from which sidecars or ingress gateways call an inbound.
-func sidecarCallerClusters(set *state.Set, inbound *intent.Object) []intent.Path {
+// sidecarCallerClusters lists the clusters from which sidecars or ingress gateways call a service.
+func sidecarCallerClusters(st *state.State, service *intent.Object) []intent.Path {
 	var lists [][]intent.Path
 	add := func(clusters []intent.Path, isCaller func(cluster *intent.Object) bool) {
 		var callers []intent.Path
-		for _, cluster := range set.RecordsOf(clusters) {
+		for _, cluster := range st.RecordsOf(clusters) {
 			if isCaller(cluster) {
 				callers = append(callers, cluster.Path)
 			}
 		}
 		lists = append(lists, callers)
 	}
-	for client := range set.List(intent.KindClient, inbound.Path) {
-		if set.MayUseAmbient() {
-			add(set.ClientClusters(client), func(c *intent.Object) bool { return plan.ClientPlane(set, client, c).HasSidecars() })
+	for client := range st.List(intent.KindClient, service.Path) {
+		if st.MayUseAmbient() {
+			add(st.ClientClusters(client), func(c *intent.Object) bool { return plan.ClientPlane(st, client, c).HasSidecars() })
 		} else {
-			lists = append(lists, set.ClientClusters(client))
+			lists = append(lists, st.ClientClusters(client))
 		}
 	}
-	if set.ExternalHost(inbound) != "" {
-		add(set.ServerClusters(inbound), func(c *intent.Object) bool { return c.Spec.(*intent.ClusterSpec).Gateway(intent.Ingress) != nil })
+	if st.ExternalHost(service) != "" {
+		add(st.ServerClusters(service), func(c *intent.Object) bool { return c.Spec.(*intent.ClusterSpec).Gateway(intent.Ingress) != nil })
 	}
 	return state.UniteClusters(lists...)
 }
 
 // podSettingWarnings warns of settings that choose among pods, if some calls go to other clusters
 // while nothing has failed. Their callers see only the east-west gateways.
-func podSettingWarnings(set *state.Set, inbound *intent.Object) []plan.Problem {
-	spec := intent.ServiceSpec(set.InboundsOfService(inbound))
+func podSettingWarnings(st *state.State, service *intent.Object) []plan.Problem {
+	spec := intent.MergeServiceSpecs(st.IntentsOfService(service))
 	if !spec.HasSidecar() || spec.TrafficPolicy == nil || spec.TrafficPolicy.LoadBalancing == nil {
 		return nil
 	}
@@ -50,10 +50,10 @@ func podSettingWarnings(set *state.Set, inbound *intent.Object) []plan.Problem {
 		return nil
 	}
 	locality := spec.TrafficPolicy.Locality
-	reach, isSpread := set.Reach(inbound), locality != nil && locality.Mode != "" && locality.Mode != "local-first"
+	visibility, isSpread := st.Visibility(service), locality != nil && locality.Mode != "" && locality.Mode != "local-first"
 	var clusters []intent.Path
-	for _, cluster := range sidecarCallerClusters(set, inbound) {
-		servers := reach.ServersFor(cluster)
+	for _, cluster := range sidecarCallerClusters(st, service) {
+		servers := visibility.ServersFor(cluster)
 		if _, isLocal := slices.BinarySearch(servers, cluster); isSpread && len(servers) > 1 || !isLocal && len(servers) > 0 {
 			clusters = append(clusters, cluster)
 		}
@@ -61,31 +61,31 @@ func podSettingWarnings(set *state.Set, inbound *intent.Object) []plan.Problem {
 	if len(clusters) == 0 {
 		return nil
 	}
-	return []plan.Problem{plan.NewProblem(inbound.Path,
+	return []plan.Problem{plan.NewProblem(service.Path,
 		"trafficPolicy.loadBalancing.%s does not choose the pod for calls from %s that go to another cluster, whose gateway gives each connection to any pod: run app %s beside its clients, with the locality mode local-first",
-		setting, set.DescribeClusters(clusters), spec.App)}
+		setting, st.DescribeClusters(clusters), spec.App)}
 }
 
 // failoverPortWarnings warns of a port whose targetPort is not stated, if callers fail over from the
 // pods of their own cluster. These calls must pass the Kubernetes Service, see [plan.Entry].
-func failoverPortWarnings(set *state.Set, inbound *intent.Object) []plan.Problem {
-	spec := inbound.Spec.(*intent.InboundSpec)
+func failoverPortWarnings(st *state.State, service *intent.Object) []plan.Problem {
+	spec := service.Spec.(*intent.ServiceSpec)
 	ports := plan.PortsWithoutTarget(spec.AllPorts())
 	if len(ports) == 0 || !spec.HasSidecar() || spec.Headless {
 		return nil
 	}
-	reach := set.Reach(inbound)
-	if scope := reach.Scope(); scope == intent.ScopeDefault || scope == intent.ScopeCluster {
+	visibility := st.Visibility(service)
+	if scope := visibility.Scope(); scope == intent.ScopeDefault || scope == intent.ScopeCluster {
 		return nil // callers with an instance of their own use no other
 	}
-	hasGateway := func(cluster intent.Path) bool { return plan.HasEastWestGateway(set.Get(cluster)) }
-	if !slices.ContainsFunc(set.ServerClusters(inbound), hasGateway) {
+	hasGateway := func(cluster intent.Path) bool { return plan.HasEastWestGateway(st.Get(cluster)) }
+	if !slices.ContainsFunc(st.ServerClusters(service), hasGateway) {
 		return nil
 	}
-	for _, cluster := range sidecarCallerClusters(set, inbound) {
-		servers := reach.ServersFor(cluster)
-		if _, isLocal := slices.BinarySearch(servers, cluster); isLocal && len(servers) > 1 && !plan.ServedPlane(set, inbound, set.Get(cluster)).HasZtunnel() {
-			return []plan.Problem{plan.NewProblem(inbound.Path,
+	for _, cluster := range sidecarCallerClusters(st, service) {
+		servers := visibility.ServersFor(cluster)
+		if _, isLocal := slices.BinarySearch(servers, cluster); isLocal && len(servers) > 1 && !plan.ServedPlane(st, service, st.Get(cluster)).HasZtunnel() {
+			return []plan.Problem{plan.NewProblem(service.Path,
 				"port %s has no targetPort, so calls go through the Kubernetes Service, and only those to the global name that no rule sends to a version fail over: state targetPort to balance each call over the ready pods, and to fail over by every name", strings.Join(ports, ", "))}
 		}
 	}
@@ -93,14 +93,14 @@ func failoverPortWarnings(set *state.Set, inbound *intent.Object) []plan.Problem
 }
 
 // idleTimeoutWarnings warns of an idle timeout that the service's own sidecars cut short.
-func idleTimeoutWarnings(_ *state.Set, inbound *intent.Object) []plan.Problem {
-	spec := inbound.Spec.(*intent.InboundSpec)
+func idleTimeoutWarnings(_ *state.State, service *intent.Object) []plan.Problem {
+	spec := service.Spec.(*intent.ServiceSpec)
 	if !spec.HasSidecar() || spec.TrafficPolicy == nil {
 		return nil
 	}
 	if d, err := time.ParseDuration(spec.TrafficPolicy.IdleTimeout); err != nil || d <= generate.DefaultIdleTimeout {
 		return nil
 	}
-	return []plan.Problem{plan.NewProblem(inbound.Path,
+	return []plan.Problem{plan.NewProblem(service.Path,
 		"trafficPolicy.idleTimeout is %s, but the sidecars of the service's pods close idle connections after an hour: set ISTIO_META_IDLE_TIMEOUT in their proxyMetadata, too", spec.TrafficPolicy.IdleTimeout)}
 }

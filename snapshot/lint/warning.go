@@ -18,8 +18,8 @@ import (
 //
 // A warning must name the fix. A fleet that works as its author meant it to
 // has no warnings.
-var warners = map[intent.Kind][]func(set *state.Set, unit *intent.Object) []plan.Problem{
-	intent.KindInbound: {
+var warners = map[intent.Kind][]func(st *state.State, unit *intent.Object) []plan.Problem{
+	intent.KindService: {
 		unplacedServiceWarnings,
 		clientPlacementWarnings,
 		clientIdentityWarnings,
@@ -37,52 +37,52 @@ var warners = map[intent.Kind][]func(set *state.Set, unit *intent.Object) []plan
 		idleTimeoutWarnings,
 		deletedClusterWarnings,
 	},
-	intent.KindGroup:         {deletedClusterWarnings},
-	intent.KindOutbound:      {outboundPlacementWarnings, egressCallerWarnings},
-	intent.KindIstioResource: {istioResourceWarnings, sharedAddressWarnings, deletedClusterWarnings},
+	intent.KindGroup:           {deletedClusterWarnings},
+	intent.KindExternalService: {externalServicePlacementWarnings, egressCallerWarnings},
+	intent.KindIstioResource:   {istioResourceWarnings, sharedAddressWarnings, deletedClusterWarnings},
 }
 
 // A clusterWarner returns the messages about a unit on one cluster. They may depend only on the cluster's
-// variant in [plan.ClusterVariants], because equal clusters are asked once.
+// class in [plan.ClusterClasses], because equal clusters are asked once.
 type clusterWarner func(cluster *intent.Object) []string
 
 // clusterWarners are like warners, for matters that depend on the cluster. They return nil if a matter does
 // not concern a unit on any cluster.
-var clusterWarners = map[intent.Kind][]func(set *state.Set, unit *intent.Object) clusterWarner{
-	intent.KindInbound:       {enforcementWarnings, waypointRouteWarnings},
-	intent.KindOutbound:      {ambientNeighborWarnings},
-	intent.KindGroup:         {sidecarScopeWarnings},
-	intent.KindIstioResource: {wasmPluginWarnings, addresslessEntryWarnings, limitationWarnings, ownPolicyWarnings},
+var clusterWarners = map[intent.Kind][]func(st *state.State, unit *intent.Object) clusterWarner{
+	intent.KindService:         {enforcementWarnings, waypointRouteWarnings},
+	intent.KindExternalService: {ambientNeighborWarnings},
+	intent.KindGroup:           {sidecarScopeWarnings},
+	intent.KindIstioResource:   {wasmPluginWarnings, addresslessEntryWarnings, limitationWarnings, ownPolicyWarnings},
 }
 
 // UnitWarnings lists the warnings about a unit, in the order of the intents that they
 // are about. It is pure, like [plan.Build].
-func UnitWarnings(set *state.Set, unit *intent.Object) []plan.Problem {
-	return newFleet(set).warnings(unit, plan.UnitClusters)
+func UnitWarnings(st *state.State, unit *intent.Object) []plan.Problem {
+	return newFleet(st).warnings(unit, plan.UnitClusters)
 }
 
 // warnings is like [UnitWarnings], but runs the clusterWarners only for the listed clusters.
 func (f *fleet) warnings(unit *intent.Object, clustersOf affected.ClusterLister) []plan.Problem {
-	set := f.set
+	st := f.state
 	var out []plan.Problem
 	for _, warn := range warners[unit.Kind()] {
-		out = append(out, warn(set, unit)...)
+		out = append(out, warn(st, unit)...)
 	}
-	parts := sync.OnceValue(func() [][]intent.Path { return plan.VariantFunc(f.variantOf).Partition(set, clustersOf(set, unit)) })
+	parts := sync.OnceValue(func() [][]intent.Path { return plan.ClassFunc(f.classOf).Partition(st, clustersOf(st, unit)) })
 	byMessage := map[string][]intent.Path{}
 	for _, newWarner := range clusterWarners[unit.Kind()] {
-		warn := newWarner(set, unit)
+		warn := newWarner(st, unit)
 		if warn == nil {
 			continue
 		}
 		for _, clusters := range parts() {
-			for _, message := range warn(set.Get(clusters[0])) {
+			for _, message := range warn(st.Get(clusters[0])) {
 				byMessage[message] = append(byMessage[message], clusters...)
 			}
 		}
 	}
 	for message, clusters := range byMessage {
-		out = append(out, plan.NewProblem(unit.Path, "on %s, %s", set.DescribeClusters(sorted.Unique(clusters)), message))
+		out = append(out, plan.NewProblem(unit.Path, "on %s, %s", st.DescribeClusters(sorted.Unique(clusters)), message))
 	}
 	plan.SortProblems(out)
 	return slices.Compact(out)
@@ -90,15 +90,15 @@ func (f *fleet) warnings(unit *intent.Object, clustersOf affected.ClusterLister)
 
 // Warnings lists the warnings about some intents, about anything below them, and about the
 // intents above them. It fails only if ctx ends.
-func Warnings(ctx context.Context, set *state.Set, paths ...intent.Path) ([]plan.Problem, error) {
+func Warnings(ctx context.Context, st *state.State, paths ...intent.Path) ([]plan.Problem, error) {
 	byUnit := map[*intent.Object][]intent.Path{}
 	for _, p := range paths {
-		for _, unit := range plan.UnitsAt(set, p) {
+		for _, unit := range plan.UnitsAt(st, p) {
 			byUnit[unit] = append(byUnit[unit], p)
 		}
 	}
 	var out []plan.Problem
-	f := newFleet(set)
+	f := newFleet(st)
 	for unit, paths := range byUnit {
 		if err := ctx.Err(); err != nil {
 			return nil, err
@@ -124,9 +124,9 @@ func warnWhere(message string, appliesTo func(cluster *intent.Object) bool) clus
 }
 
 // deletedClusterWarnings warns of the clusters that a unit or its routing rules still name after their deletion.
-func deletedClusterWarnings(set *state.Set, unit *intent.Object) (out []plan.Problem) {
-	for _, o := range slices.AppendSeq([]*intent.Object{unit}, set.RoutingRules(unit.Path)) {
-		for _, cluster := range set.MissingClusters(o) {
+func deletedClusterWarnings(st *state.State, unit *intent.Object) (out []plan.Problem) {
+	for _, o := range slices.AppendSeq([]*intent.Object{unit}, st.RoutingRules(unit.Path)) {
+		for _, cluster := range st.MissingClusters(o) {
 			out = append(out, plan.NewProblem(o.Path, "it names cluster %s, which does not exist: remove the name, or it will apply to a new cluster of that name", cluster.ClusterName()))
 		}
 	}

@@ -24,7 +24,7 @@ func WriteWarnings(ctx context.Context, d *diff.Diff, canRead func(intent.Path) 
 }
 
 func collectWarnings(ctx context.Context, d *diff.Diff, canRead func(intent.Path) bool) (*writeWarnings, error) {
-	written := slices.DeleteFunc(state.ChangedPaths(d.Changes), func(p intent.Path) bool { return p.Kind() == intent.KindRetention })
+	written := slices.DeleteFunc(state.ChangedPaths(d.Changes), func(p intent.Path) bool { return p.Kind() == intent.KindDrainingRoute })
 	w := newWriteWarnings(d.New, written, canRead)
 	for _, path := range d.Units() {
 		if unit := d.New.Get(path); unit != nil && ctx.Err() == nil {
@@ -33,7 +33,7 @@ func collectWarnings(ctx context.Context, d *diff.Diff, canRead func(intent.Path
 	}
 	w.add(unregisteredDomainWarnings(d.New, d.Changes))
 	w.add(renameWarnings(d.Old, d.New, d.Changes))
-	w.add(retentionWarnings(d.New, d.Changes))
+	w.add(drainingRouteWarnings(d.New, d.Changes))
 	w.add(lostRouteWarnings(ctx, d))
 	w.unanalyzed = w.addFindings(ctx, d)
 	return w, ctx.Err()
@@ -53,12 +53,12 @@ func (w *writeWarnings) addUnit(d *diff.Diff, unit *intent.Object) {
 // those about the written intents and everything below them. It leaves out warnings about
 // intents that the writer can't read; a nil canRead means that the writer can read
 // everything.
-func CurrentWarnings(ctx context.Context, set *state.Set, canRead func(intent.Path) bool, paths ...intent.Path) ([]string, error) {
-	found, err := Warnings(ctx, set, paths...)
+func CurrentWarnings(ctx context.Context, st *state.State, canRead func(intent.Path) bool, paths ...intent.Path) ([]string, error) {
+	found, err := Warnings(ctx, st, paths...)
 	if err != nil {
 		return nil, err
 	}
-	w := newWriteWarnings(set, paths, canRead)
+	w := newWriteWarnings(st, paths, canRead)
 	w.add(found)
 	return w.lines(), nil
 }
@@ -78,7 +78,7 @@ type writeWarnings struct {
 }
 
 // newWriteWarnings returns an empty collection for a write of some intents.
-func newWriteWarnings(next *state.Set, written []intent.Path, canRead func(intent.Path) bool) *writeWarnings {
+func newWriteWarnings(next *state.State, written []intent.Path, canRead func(intent.Path) bool) *writeWarnings {
 	w := &writeWarnings{fleet: newFleet(next), canRead: canRead, clusters: map[plan.Problem][]intent.Path{}}
 	for i, p := range written {
 		if i == 0 {
@@ -116,7 +116,7 @@ func (w *writeWarnings) lines() []string {
 		}
 		name := plan.ShortName(p.Intent, w.about)
 		if clusters := w.clusters[p]; len(clusters) > 0 {
-			name += " on " + w.fleet.set.DescribeClusters(sorted.Unique(clusters))
+			name += " on " + w.fleet.state.DescribeClusters(sorted.Unique(clusters))
 		}
 		out = append(out, name+": "+p.Message)
 	}

@@ -46,7 +46,7 @@ func TestOlderReleaseWarnings(t *testing.T) {
 		t.Errorf("warnings are %q, want one with %s", warnings, want)
 	}
 	for i, wanted := range []bool{true, false} {
-		resources, problems := generate.Configs(plan.Build(m.Set(), m.Set().Get(fleettest.IstioResourcePath(0, 0)), m.Set().Get(fleettest.ClusterPath(i))))
+		resources, problems := generate.Configs(plan.Build(m.State(), m.State().Get(fleettest.IstioResourcePath(0, 0)), m.State().Get(fleettest.ClusterPath(i))))
 		if len(resources) != 1 || wanted != (len(problems) == 1 && strings.Contains(problems[0].Message, want)) {
 			t.Errorf("cluster %d gets %d objects with the problems %v", i, len(resources), problems)
 		}
@@ -76,7 +76,7 @@ func TestWriteWarnings(t *testing.T) {
 			"inbound intent reviews on edge/a, edge/b: this cluster has no region",
 		}},
 	} {
-		w := newWriteWarnings(state.NewSet(), []intent.Path{reviews, reviews + "/clients/web"}, test.canRead)
+		w := newWriteWarnings(state.New(), []intent.Path{reviews, reviews + "/clients/web"}, test.canRead)
 		w.add(problems, intent.ClusterPath("edge", "b"))
 		w.add(problems, intent.ClusterPath("edge", "a"))
 		if diff := cmp.Diff(test.want, w.lines()); diff != "" {

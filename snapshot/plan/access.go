@@ -8,7 +8,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
 
-// Access says who may call, according to one inbound.
+// Access says who may call, according to one service.
 type Access struct {
 	Inbound  intent.Path
 	JWT      []intent.JWTRule // the issuers whose tokens are accepted
@@ -66,25 +66,25 @@ type Addresses struct {
 	ExceptHosts []string
 }
 
-// SidecarAccess returns a plan with only the access of an inbound, as sidecars would enforce it.
+// SidecarAccess returns a plan with only the access of a service, as sidecars would enforce it.
 // Other data planes enforce the same.
-func SidecarAccess(set *state.Set, inbound, cluster *intent.Object) *Unit {
-	u := &Unit{Source: sourceOf(inbound), Cluster: newCluster(cluster), Inbound: &Inbound{}}
-	p := newServiceWithoutEndpoints(set, inbound, cluster, nil)
-	if !p.IsLocal && IsRetainedOn(set, inbound, cluster) {
-		p = newFormerService(set, inbound, cluster)
+func SidecarAccess(st *state.State, svc, cluster *intent.Object) *Unit {
+	u := &Unit{Source: sourceOf(svc), Cluster: newCluster(cluster), Inbound: &Inbound{}}
+	p := newServiceWithoutEndpoints(st, svc, cluster, nil)
+	if !p.IsLocal && IsRetainedOn(st, svc, cluster) {
+		p = newFormerService(st, svc, cluster)
 	}
-	if p = p.ofInbound(); p.IsInMesh && p.IsLocal {
+	if p = p.ofIntent(); p.IsInMesh && p.IsLocal {
 		u.Inbound.Pods, u.Inbound.Access = p.Pods, planAccess(p, newIngress(p, nil), nil)
 		u.Inbound.MutualTLS = planMutualTLS(p, nil)
 	}
 	return u
 }
 
-// planAccess returns the access to the pods of an inbound, as a sidecar enforces it. The ingress
+// planAccess returns the access to the pods of a service, as a sidecar enforces it. The ingress
 // may be nil. For pods without a sidecar see [planNetworkPolicy].
 func planAccess(p *service, x *Ingress, out *report) Access {
-	a := Access{Inbound: p.inbound.Path}
+	a := Access{Inbound: p.intent.Path}
 	if p.inRootNamespace() {
 		return a
 	}
@@ -104,14 +104,14 @@ func planAccess(p *service, x *Ingress, out *report) Access {
 }
 
 // restrictsCallers reports whether calls are limited to declared clients at all.
-func (p *service) restrictsCallers() bool { return intent.RestrictsCallers(p.inbound) }
+func (p *service) restrictsCallers() bool { return intent.RestrictsCallers(p.intent) }
 
-// clientPolicies returns the policies of the declared clients. The inbound's authorization decides
+// clientPolicies returns the policies of the declared clients. The service's authorization decides
 // who may call:
 //
 //   - open: there are no policies, apart from those of [openPolicies].
 //   - clients: each declared client may make the calls of its ALLOW access points, or all
-//     calls (see [state.Set.RestrictsClient]).
+//     calls (see [state.State.RestrictsClient]).
 //   - audit: the policies of clients are dry runs, see [auditPolicies].
 //
 // A client may never make the calls of its DENY access points.
@@ -121,7 +121,7 @@ func (p *service) restrictsCallers() bool { return intent.RestrictsCallers(p.inb
 // ALLOW policy at all, Istio would accept everybody.
 func clientPolicies(p *service, out *report) (policies []Policy) {
 	if p.spec.TLSMode() == intent.TLSNone && len(p.clients) > 0 && p.Ambient.Plane.HasSidecars() {
-		out.problem(p.inbound.Path, "clients are recognized by their mutual TLS identity, and with management.tlsType NONE calls inside a cluster have none: they are refused")
+		out.problem(p.intent.Path, "clients are recognized by their mutual TLS identity, and with management.tlsType NONE calls inside a cluster have none: they are refused")
 	}
 	hasAllow := false
 	for _, c := range p.clients {
@@ -140,14 +140,14 @@ func clientPolicies(p *service, out *report) (policies []Policy) {
 		}
 		allow, deny := c.SplitByAction()
 		scopes, origins := []Scope{{}}, deny // the client may call everything else
-		if p.set.RestrictsClient(p.set.Get(c.Path)) {
+		if p.state.RestrictsClient(p.state.Get(c.Path)) {
 			scopes, origins = mergedScopes(p.spec, allow, out), allow
 		}
 		add(intent.Allow, scopes, origins)
 		add(intent.Deny, mergedScopes(p.spec, deny, out), deny)
 	}
 	if !hasAllow {
-		policies = append(policies, Policy{Kind: DefaultPolicy, Owner: p.inbound.Path, Action: intent.Allow})
+		policies = append(policies, Policy{Kind: DefaultPolicy, Owner: p.intent.Path, Action: intent.Allow})
 	}
 	return policies
 }
@@ -164,11 +164,11 @@ func clientCallers(p *service, c *Client, out *report) Callers {
 	switch {
 	case len(callers.Identities) > 0, p.isOutOfScope(c):
 	case p.callsOnlyThroughIngress(c):
-		if len(outsidePorts(p.set, p.inbound)) == 0 {
+		if len(outsidePorts(p.state, p.intent)) == 0 {
 			out.problem(c.Path, "its app is placed on no cluster, and with management.tlsType %s the service refuses calls from outside the mesh, even from cidrs: place app %s, or let it call through an ingress gateway (externalSupport)", intent.TLSMutual, c.Spec.App)
 		}
 		return Callers{}
-	case p.set.IsOutsideClient(p.set.Get(c.Path)):
+	case p.state.IsOutsideClient(p.state.Get(c.Path)):
 	case c.ServiceAccount != "": // The others get only a warning: EMCO's orchestrator may leave their apps out.
 		out.problem(c.Path, "its app is placed on no cluster, so its identity has no trust domain and its calls are refused: place app %s", c.Spec.App)
 	}
@@ -189,21 +189,21 @@ func clientAddresses(p *service, c *Client, out *report) *Addresses {
 		}
 		out.problem(c.Path, "ambient pods of the service don't accept it by its cidrs while sidecars of other clusters may call: they do with dataPlane ambient")
 	}
-	for _, in := range p.podInbounds() {
-		a.ExceptHosts = slices.Concat(a.ExceptHosts, []string{p.set.Host(in)}, retainedHosts(p.set, in))
+	for _, in := range p.podServices() {
+		a.ExceptHosts = slices.Concat(a.ExceptHosts, []string{p.state.Host(in)}, retainedHosts(p.state, in))
 	}
 	a.ExceptHosts = sorted.Unique(a.ExceptHosts)
 	return a
 }
 
-// openPolicies let everybody call an open service when another inbound limits the
+// openPolicies let everybody call an open service when another service intent limits the
 // callers of the same pods. Istio refuses every call that no policy allows as soon
-// as one ALLOW policy exists. The ports of the other inbound are left to it.
+// as one ALLOW policy exists. The ports of the other service intent are left to it.
 func openPolicies(p *service) []Policy {
 	var limited []intent.Path
 	var theirs []string
 	for _, other := range p.overlapping {
-		if otherSpec := other.Spec.(*intent.InboundSpec); otherSpec.HasSidecar() && intent.RestrictsCallers(other) {
+		if otherSpec := other.Spec.(*intent.ServiceSpec); otherSpec.HasSidecar() && intent.RestrictsCallers(other) {
 			limited = append(limited, other.Path)
 			theirs = append(theirs, TargetPorts(otherSpec.AllPorts())...)
 		}
@@ -212,5 +212,5 @@ func openPolicies(p *service) []Policy {
 	if len(limited) == 0 || len(ports) == 0 {
 		return nil
 	}
-	return []Policy{{Kind: DefaultPolicy, Owner: p.inbound.Path, Action: intent.Allow, Rules: []AccessRule{{Callers{IsEverybody: true}, portScopes(ports)}}, Origins: limited}}
+	return []Policy{{Kind: DefaultPolicy, Owner: p.intent.Path, Action: intent.Allow, Rules: []AccessRule{{Callers{IsEverybody: true}, portScopes(ports)}}, Origins: limited}}
 }

@@ -26,20 +26,20 @@ func (a *Ambient) IsServed() bool { return a.Plane.HasZtunnel() }
 
 // UsesAmbient reports whether a unit says that a cluster has ambient pods: a group that places such an app
 // there, or a raw object that ztunnel needs. The latter counts even if no app is placed on the cluster.
-func UsesAmbient(set *state.Set, unit, cluster *intent.Object) bool {
-	if !set.MayUseAmbient() {
+func UsesAmbient(st *state.State, unit, cluster *intent.Object) bool {
+	if !st.MayUseAmbient() {
 		return false
 	}
 	isDefault := cluster.Spec.(*intent.ClusterSpec).DataPlane.HasZtunnel()
 	switch spec := unit.Spec.(type) {
 	case *intent.GroupSpec:
 		for i := range spec.Placements {
-			if state.PlacementPlane(spec, i, cluster).HasZtunnel() && set.Includes(spec.Placements[i].Choice(), cluster) {
+			if state.PlacementPlane(spec, i, cluster).HasZtunnel() && st.Includes(spec.Placements[i].ClusterSelector(), cluster) {
 				return true
 			}
 		}
 	case *intent.IstioResourceSpec:
-		return IsForZtunnel(spec.Resource.Kind) && (isDefault || set.Get(unit.Path.Group()).Spec.(*intent.GroupSpec).DataPlane.HasZtunnel())
+		return IsForZtunnel(spec.Resource.Kind) && (isDefault || st.Get(unit.Path.Group()).Spec.(*intent.GroupSpec).DataPlane.HasZtunnel())
 	case *intent.GeneratorResultSpec:
 		return isDefault && slices.ContainsFunc(GeneratedObjects(unit), func(o RawObject) bool { return IsForZtunnel(o.Object.Kind) })
 	}
@@ -52,10 +52,10 @@ func IsForZtunnel(kind string) bool {
 }
 
 // ValidateAmbient refuses a unit with ambient pods on a cluster that would not enforce its intents.
-func ValidateAmbient(set *state.Set, unit, cluster *intent.Object) error {
+func ValidateAmbient(st *state.State, unit, cluster *intent.Object) error {
 	name := cluster.Path.ClusterName()
 	switch {
-	case !UsesAmbient(set, unit, cluster):
+	case !UsesAmbient(st, unit, cluster):
 	case unit.Kind() == intent.KindGeneratorResult: // a generator's objects must not prevent a write
 	case cluster.Spec.(*intent.ClusterSpec).Delivery == intent.DeliverXDS:
 		return intent.Errorf(intent.Invalid, "cluster %s would have ambient pods and delivery xds, but istiod reads the policies for ztunnel from the API server only: set its delivery to both or bundle", name)
@@ -66,29 +66,29 @@ func ValidateAmbient(set *state.Set, unit, cluster *intent.Object) error {
 }
 
 // ClientPlane returns the data plane of a client's app on a cluster.
-func ClientPlane(set *state.Set, client, cluster *intent.Object) intent.DataPlane {
-	return set.DataPlane(intent.ClientGroup(client), client.Spec.(*intent.ClientSpec).App, cluster)
+func ClientPlane(st *state.State, client, cluster *intent.Object) intent.DataPlane {
+	return st.DataPlane(intent.ClientGroup(client), client.Spec.(*intent.ClientSpec).App, cluster)
 }
 
 // ServedPlane returns the data plane for which a service is configured on one of its clusters. Pods with
 // sidecars count as mixed if ambient clients run beside them: these need a waypoint for their routes.
-func ServedPlane(set *state.Set, inbound, cluster *intent.Object) intent.DataPlane {
-	spec := inbound.Spec.(*intent.InboundSpec)
-	if !set.MayUseAmbient() || !spec.HasSidecar() {
+func ServedPlane(st *state.State, svc, cluster *intent.Object) intent.DataPlane {
+	spec := svc.Spec.(*intent.ServiceSpec)
+	if !st.MayUseAmbient() || !spec.HasSidecar() {
 		return intent.Sidecar
 	}
-	plane := set.DataPlane(inbound.Path.Group(), spec.App, cluster)
-	if !plane.HasZtunnel() && HasAmbientClient(set, inbound, cluster) {
+	plane := st.DataPlane(svc.Path.Group(), spec.App, cluster)
+	if !plane.HasZtunnel() && HasAmbientClient(st, svc, cluster) {
 		return intent.Mixed
 	}
 	return plane
 }
 
-// HasAmbientClient reports whether a client of an inbound's service has ambient pods on a cluster.
-func HasAmbientClient(set *state.Set, inbound, cluster *intent.Object) bool {
-	for _, in := range set.InboundsOfService(inbound) {
-		for c := range set.List(intent.KindClient, in.Path) {
-			if ClientPlane(set, c, cluster).HasZtunnel() && set.IsAppOnCluster(intent.ClientGroup(c), c.Spec.(*intent.ClientSpec).App, cluster) {
+// HasAmbientClient reports whether a client of a service intent's service has ambient pods on a cluster.
+func HasAmbientClient(st *state.State, svc, cluster *intent.Object) bool {
+	for _, in := range st.IntentsOfService(svc) {
+		for c := range st.List(intent.KindClient, in.Path) {
+			if ClientPlane(st, c, cluster).HasZtunnel() && st.IsAppOnCluster(intent.ClientGroup(c), c.Spec.(*intent.ClientSpec).App, cluster) {
 				return true
 			}
 		}
@@ -100,20 +100,20 @@ func HasAmbientClient(set *state.Set, inbound, cluster *intent.Object) bool {
 func (p *service) hasRemoteClient() bool {
 	return slices.ContainsFunc(p.clients, func(c Client) bool {
 		return slices.ContainsFunc(p.callersOf(&c), func(on intent.Path) bool {
-			return on != p.cluster.Path && !ClientPlane(p.set, p.set.Get(c.Path), p.set.Get(on)).HasZtunnel()
+			return on != p.cluster.Path && !ClientPlane(p.state, p.state.Get(c.Path), p.state.Get(on)).HasZtunnel()
 		})
 	})
 }
 
 // planAmbient fills in p.Ambient, and removes from p.Callers the clients that get no entry because of ambient mode.
 func planAmbient(p *service, out *report) {
-	if !p.set.MayUseAmbient() || !p.spec.HasSidecar() {
+	if !p.state.MayUseAmbient() || !p.spec.HasSidecar() {
 		return
 	}
 	a := &p.Ambient
 	if p.IsLocal {
-		if a.Plane = ServedPlane(p.set, p.inbound, p.cluster); a.IsServed() {
-			a.Waypoint.Name = WaypointOf(p.set, p.inbound, p.cluster)
+		if a.Plane = ServedPlane(p.state, p.intent, p.cluster); a.IsServed() {
+			a.Waypoint.Name = WaypointOf(p.state, p.intent, p.cluster)
 			p.Callers = nil // all share one entry, which selects the pods
 			checkAmbient(p, out)
 		}
@@ -124,7 +124,7 @@ func planAmbient(p *service, out *report) {
 		if !c.runsHere {
 			continue
 		}
-		if reason := RemoteCallRefusal(p.set, p.inbound, p.cluster, p.planeOf(&c)); reason != "" {
+		if reason := RemoteCallRejection(p.state, p.intent, p.cluster, p.planeOf(&c)); reason != "" {
 			out.problem(c.Path, "%s", reason)
 			continue
 		}
@@ -133,16 +133,16 @@ func planAmbient(p *service, out *report) {
 	p.Callers = callerNamespaces(supported)
 }
 
-// RemoteCallRefusal returns why ambient mode prevents a client on a cluster from calling a service that
+// RemoteCallRejection returns why ambient mode prevents a client on a cluster from calling a service that
 // runs only on other clusters. It returns "" for all other calls.
-func RemoteCallRefusal(set *state.Set, inbound, cluster *intent.Object, clientPlane intent.DataPlane) string {
-	spec, servers := inbound.Spec.(*intent.InboundSpec), set.Reach(inbound).ServersFor(cluster.Path)
+func RemoteCallRejection(st *state.State, svc, cluster *intent.Object, clientPlane intent.DataPlane) string {
+	spec, servers := svc.Spec.(*intent.ServiceSpec), st.Visibility(svc).ServersFor(cluster.Path)
 	_, isLocal := slices.BinarySearch(servers, cluster.Path)
 	if isLocal || len(servers) == 0 || !spec.HasSidecar() {
 		return ""
 	}
 	hasSidecars := func(server intent.Path) bool {
-		return set.DataPlane(inbound.Path.Group(), spec.App, set.Get(server)).HasSidecars()
+		return st.DataPlane(svc.Path.Group(), spec.App, st.Get(server)).HasSidecars()
 	}
 	if !clientPlane.HasZtunnel() && slices.ContainsFunc(servers, hasSidecars) {
 		return ""
@@ -151,30 +151,30 @@ func RemoteCallRefusal(set *state.Set, inbound, cluster *intent.Object, clientPl
 		"set dataPlane to sidecar for both apps, or place the service on the client's cluster"
 }
 
-// AddedAmbientRefusals returns the clusters on which ambient mode prevents the calls of a client or an
-// outbound in next, but not in old, with the reasons.
-func AddedAmbientRefusals(old, next *state.Set, caller intent.Path) map[intent.Path]string {
-	reasons := ambientRefusals(next, caller)
-	for cluster := range ambientRefusals(old, caller) {
+// AddedAmbientRejections returns the clusters on which ambient mode prevents the calls of a client or an
+// external service in next, but not in old, with the reasons.
+func AddedAmbientRejections(old, next *state.State, caller intent.Path) map[intent.Path]string {
+	reasons := ambientRejections(next, caller)
+	for cluster := range ambientRejections(old, caller) {
 		delete(reasons, cluster)
 	}
 	return reasons
 }
 
-func ambientRefusals(set *state.Set, path intent.Path) map[intent.Path]string {
-	caller := set.Get(path)
+func ambientRejections(st *state.State, path intent.Path) map[intent.Path]string {
+	caller := st.Get(path)
 	if caller == nil {
 		return nil
 	}
 	reasons := map[intent.Path]string{}
-	if caller.Kind() == intent.KindOutbound {
-		for _, cluster := range set.RecordsOf(set.OutboundClusters(caller)) {
-			reasons[cluster.Path] = ExternalCallRefusal(set, caller, cluster)
+	if caller.Kind() == intent.KindExternalService {
+		for _, cluster := range st.RecordsOf(st.ExternalServiceClusters(caller)) {
+			reasons[cluster.Path] = ExternalCallRejection(st, caller, cluster)
 		}
 	} else {
-		inbound := set.Get(path.Inbound())
-		for _, cluster := range set.RecordsOf(set.ClientClusters(caller)) {
-			reasons[cluster.Path] = RemoteCallRefusal(set, inbound, cluster, ClientPlane(set, caller, cluster))
+		svc := st.Get(path.Service())
+		for _, cluster := range st.RecordsOf(st.ClientClusters(caller)) {
+			reasons[cluster.Path] = RemoteCallRejection(st, svc, cluster, ClientPlane(st, caller, cluster))
 		}
 	}
 	maps.DeleteFunc(reasons, func(_ intent.Path, reason string) bool { return reason == "" })
@@ -183,13 +183,13 @@ func ambientRefusals(set *state.Set, path intent.Path) map[intent.Path]string {
 
 // planeOf returns the data plane of a client on this cluster.
 func (p *service) planeOf(c *Client) intent.DataPlane {
-	return ClientPlane(p.set, p.set.Get(c.Path), p.cluster)
+	return ClientPlane(p.state, p.state.Get(c.Path), p.cluster)
 }
 
 // checkAmbient reports the parts of the intents that ambient mode does not support where the service runs.
 func checkAmbient(p *service, out *report) {
 	if p.spec.Headless && p.Ambient.Waypoint.Name != "" {
-		out.problem(p.inbound.Path, "only calls to %s pass its waypoint, because a headless Service has no address: call that name, or keep the app on sidecars", p.Host)
+		out.problem(p.intent.Path, "only calls to %s pass its waypoint, because a headless Service has no address: call that name, or keep the app on sidecars", p.Host)
 	}
 	checkAmbientRules(p, out)
 	dropRewrites(p, out)
@@ -235,19 +235,19 @@ func checkAmbientAccessPoint(p *service, ap AccessPoint, out *report) {
 // dropRewrites leaves out changes to the parts of a request that access points judge. A sidecar makes them before the service's
 // policies see the call, and a waypoint afterwards: a rewrite could lead to a denied path.
 func dropRewrites(p *service, out *report) {
-	judgesPaths := p.hasAccessPoint(func(ap *intent.AccessPointSpec) bool { _, paths := HTTPLimits(ap); return len(paths) > 0 })
-	judgesHeader := func(name string) bool {
+	checksPaths := p.hasAccessPoint(func(ap *intent.AccessPointSpec) bool { _, paths := HTTPLimits(ap); return len(paths) > 0 })
+	checksHeader := func(name string) bool {
 		return p.hasAccessPoint(func(ap *intent.AccessPointSpec) bool {
 			return slices.ContainsFunc(ap.When, func(c intent.Condition) bool { return strings.EqualFold(c.Key, "request.headers["+name+"]") })
 		})
 	}
 	for i, r := range p.rules {
 		spec := *r.Spec
-		if w := spec.Rewrite; w != nil && (w.URI != "" && judgesPaths || w.Authority != "" && (judgesHeader("host") || judgesHeader(":authority"))) {
+		if w := spec.Rewrite; w != nil && (w.URI != "" && checksPaths || w.Authority != "" && (checksHeader("host") || checksHeader(":authority"))) {
 			spec.Rewrite = nil
 		}
 		if h := spec.Headers; h != nil && h.Request != nil &&
-			slices.ContainsFunc(slices.Concat(slices.Collect(maps.Keys(h.Request.Set)), slices.Collect(maps.Keys(h.Request.Add)), h.Request.Remove), judgesHeader) {
+			slices.ContainsFunc(slices.Concat(slices.Collect(maps.Keys(h.Request.Set)), slices.Collect(maps.Keys(h.Request.Add)), h.Request.Remove), checksHeader) {
 			spec.Headers = &routing.Headers{Response: h.Response}
 		}
 		if spec.Rewrite != r.Spec.Rewrite || spec.Headers != r.Spec.Headers {

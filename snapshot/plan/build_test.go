@@ -15,12 +15,12 @@ import (
 func TestBuildGroup(t *testing.T) {
 	store := fleettest.Fleet(t, 3)
 	store.MustApply(t, fleettest.GroupOps(t, 1, fleettest.GroupSpec("shop", 1, 2))...)
-	set := store.Set()
+	st := store.State()
 	for _, test := range []struct {
 		group, cluster int
 		isOwner        bool
 	}{{0, 0, true}, {0, 1, true}, {1, 1, false}, {1, 2, true}} {
-		got := plan.Build(set, set.Get(fleettest.GroupPath(test.group)), set.Get(fleettest.ClusterPath(test.cluster)))
+		got := plan.Build(st, st.Get(fleettest.GroupPath(test.group)), st.Get(fleettest.ClusterPath(test.cluster)))
 		if diff := cmp.Diff(&plan.Group{Namespace: "shop", OwnsNamespace: test.isOwner}, got.Group); diff != "" {
 			t.Errorf("group %d on cluster %d (-want +got):\n%s", test.group, test.cluster, diff)
 		}
@@ -29,20 +29,20 @@ func TestBuildGroup(t *testing.T) {
 
 // TestBuildMutualTLS checks the mutual TLS settings on the cluster that runs a service.
 func TestBuildMutualTLS(t *testing.T) {
-	service := fleettest.InboundPath(0, 0)
+	service := fleettest.ServicePath(0, 0)
 	origins := []intent.Path{service}
 	for name, test := range map[string]struct {
-		edit func(*intent.InboundSpec)
+		edit func(*intent.ServiceSpec)
 		want *plan.MutualTLS
 	}{
-		"default":      {func(*intent.InboundSpec) {}, &plan.MutualTLS{IsRequired: true, Origins: origins}},
-		"an open port": {func(s *intent.InboundSpec) { s.OpenPorts = []int{9090} }, &plan.MutualTLS{IsRequired: true, PlainPorts: []int{9090}, Origins: origins}},
-		"no sidecar":   {func(s *intent.InboundSpec) { s.ServiceMesh = "none" }, nil},
+		"default":      {func(*intent.ServiceSpec) {}, &plan.MutualTLS{IsRequired: true, Origins: origins}},
+		"an open port": {func(s *intent.ServiceSpec) { s.OpenPorts = []int{9090} }, &plan.MutualTLS{IsRequired: true, PlainPorts: []int{9090}, Origins: origins}},
+		"no sidecar":   {func(s *intent.ServiceSpec) { s.ServiceMesh = "none" }, nil},
 	} {
-		store, spec := fleettest.Fleet(t, 2), fleettest.InboundSpec(0)
+		store, spec := fleettest.Fleet(t, 2), fleettest.ServiceSpec(0)
 		test.edit(spec)
-		_, set, _ := store.MustChange(t, fleettest.PutOp(t, service, spec))
-		got := plan.Build(set, set.Get(service), set.Get(fleettest.ClusterPath(0)))
+		_, st, _ := store.MustChange(t, fleettest.PutOp(t, service, spec))
+		got := plan.Build(st, st.Get(service), st.Get(fleettest.ClusterPath(0)))
 		if diff := cmp.Diff(test.want, got.Inbound.MutualTLS, cmpopts.EquateEmpty()); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", name, diff)
 		}

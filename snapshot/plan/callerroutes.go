@@ -14,7 +14,7 @@ import (
 // CallerRoutes says where the calls to a service go that callers on one cluster make. It reads
 // the route tables of the plan, as a proxy reads the objects that are rendered from them.
 type CallerRoutes struct {
-	Service  *intent.InboundSpec // the merged spec of the service's inbounds
+	Service  *intent.ServiceSpec // the merged spec of the service's service intents
 	Host     string              // by which clients call it
 	OwnHost  string              // its Kubernetes name, by which all other apps on its clusters call it
 	Problems []string            // that keep calls from reaching the service, or a part of it
@@ -65,10 +65,10 @@ type IngressPort struct {
 	IsRefused  bool               // no call passes the gateway
 }
 
-// RoutesFrom describes where calls to the service of an inbound go that come from a cluster.
-func RoutesFrom(set *state.Set, inbound, cluster *intent.Object) *CallerRoutes {
+// RoutesFrom describes where calls to the service of a service intent go that come from a cluster.
+func RoutesFrom(st *state.State, svc, cluster *intent.Object) *CallerRoutes {
 	out := &report{}
-	p := newService(set, inbound, cluster, out)
+	p := newService(st, svc, cluster, out)
 	planRoutes(p, nil)
 	r := &CallerRoutes{plan: p, Service: p.spec, Host: p.Host, OwnHost: p.KubernetesHost}
 	if !p.spec.IsInMesh() {
@@ -106,7 +106,7 @@ func (r *CallerRoutes) OfCaller(caller Caller, port intent.ServicePort) []CallRo
 	switch {
 	case p.Ambient.IsServed():
 		return r.ambientRoutes(caller, isAmbient, port)
-	case isAmbient && !p.IsLocal: // see [RemoteCallRefusal]
+	case isAmbient && !p.IsLocal: // see [RemoteCallRejection]
 		return nil
 	case p.IsLocal && (!p.IsInMesh || p.HasKubernetesHost()):
 		return readRoutes(p, p.Routes, caller, p.KubernetesHost, []Endpoint{p.localEndpoint()}, port)
@@ -157,7 +157,7 @@ func (r *CallerRoutes) ambientRoutes(caller Caller, isAmbient bool, port intent.
 // waypointRoutes returns the routes on a cluster where the service is in ambient mode.
 func (r *CallerRoutes) waypointRoutes(caller Caller, port intent.ServicePort) []CallRoute {
 	if r.waypoint == nil {
-		r.waypoint = newService(r.plan.set, r.plan.inbounds[0], r.plan.cluster, nil)
+		r.waypoint = newService(r.plan.state, r.plan.intents[0], r.plan.cluster, nil)
 		planService(r.waypoint, nil)
 	}
 	p := r.waypoint
@@ -195,7 +195,7 @@ func (r *CallerRoutes) OfIngress(port intent.ServicePort) []CallRoute {
 		return r.waypointRoutes(Caller{}, port)
 	}
 	table := &RouteTable{}
-	for _, l := range planIngress(p.ofInbound(), nil).Listeners {
+	for _, l := range planIngress(p.ofIntent(), nil).Listeners {
 		if l.Port.Port == port.Port {
 			table.HTTP, table.Connections = l.HTTP, []ConnectionRoute{{Port: port.Port, Destinations: l.Destinations}}
 		}
@@ -207,12 +207,12 @@ func (r *CallerRoutes) OfIngress(port intent.ServicePort) []CallRoute {
 	return readRoutes(p, table, Caller{}, caller.host, servers, port)
 }
 
-// Ingresses lists where callers outside the mesh reach the inbound on this cluster.
+// Ingresses lists where callers outside the mesh reach the service on this cluster.
 func (r *CallerRoutes) Ingresses() []IngressPort {
 	if !r.plan.IsInMesh {
 		return nil
 	}
-	x := newIngress(r.plan.ofInbound(), nil)
+	x := newIngress(r.plan.ofIntent(), nil)
 	if x == nil {
 		return nil
 	}
@@ -226,7 +226,7 @@ func (r *CallerRoutes) Ingresses() []IngressPort {
 			case e.IngressPort == intent.IngressHTTPS:
 				in.TLSMode = intent.TLSSimple
 			}
-			in.Conditions, in.IsRefused = gatewayConditions(r.plan.ofInbound(), &e)
+			in.Conditions, in.IsRefused = gatewayConditions(r.plan.ofIntent(), &e)
 			out = append(out, in)
 		}
 	}
@@ -238,7 +238,7 @@ func (r *CallerRoutes) Ingresses() []IngressPort {
 func (r *CallerRoutes) NetworkPorts(path intent.Path) []intent.ServicePort {
 	p, c := r.plan, r.plan.client(path)
 	switch {
-	case !hasNetworkPolicy(p.inbound), c == nil && p.spec.Authorization == intent.AuthorizeOpen:
+	case !hasNetworkPolicy(p.intent), c == nil && p.spec.Authorization == intent.AuthorizeOpen:
 		return p.Ports
 	case c == nil || !p.IsLocal && len(c.Spec.CIDRs) == 0: // only addresses identify calls from other clusters
 		return nil
@@ -321,13 +321,13 @@ func (r *HTTPRoute) matchesOf(caller Caller, port int) (match []RouteMatch, canM
 	return match, len(r.Matches) == 0 || len(match) > 0
 }
 
-// ConnectionSplit returns how routing rules divide the connections to the ports of an inbound on
+// ConnectionSplit returns how routing rules divide the connections to the ports of a service on
 // which proxies don't parse HTTP, or nil if they don't.
-func ConnectionSplit(set *state.Set, inbound *intent.Object) []routing.Split {
-	if !slices.ContainsFunc(inbound.Spec.(*intent.InboundSpec).AllPorts(), func(port intent.ServicePort) bool { return !port.Protocol.IsHTTP() }) {
+func ConnectionSplit(st *state.State, svc *intent.Object) []routing.Split {
+	if !slices.ContainsFunc(svc.Spec.(*intent.ServiceSpec).AllPorts(), func(port intent.ServicePort) bool { return !port.Protocol.IsHTTP() }) {
 		return nil
 	}
-	return connectionRule(RoutingRules(set, set.InboundsOfService(inbound))).Spec.Split
+	return connectionRule(RoutingRules(st, st.IntentsOfService(svc))).Spec.Split
 }
 
 // callShares describes a destination. It returns several shares if the service's locality gives

@@ -8,7 +8,7 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// Client is a declared client of an inbound.
+// Client is a declared client of a service.
 type Client struct {
 	Path           intent.Path
 	Spec           *intent.ClientSpec
@@ -26,14 +26,14 @@ type AccessPoint struct {
 }
 
 // NewClient reads a client and its access points.
-func NewClient(set *state.Set, o *intent.Object) Client {
+func NewClient(st *state.State, o *intent.Object) Client {
 	c := Client{Path: o.Path, Spec: o.Spec.(*intent.ClientSpec)}
-	c.Namespaces = set.ClientNamespaces(o)
+	c.Namespaces = st.ClientNamespaces(o)
 	c.ServiceAccount = c.Spec.ServiceAccount
 	if c.ServiceAccount == "" {
-		c.ServiceAccount = serviceAccountOf(set, intent.ClientGroup(o), c.Spec.App)
+		c.ServiceAccount = serviceAccountOf(st, intent.ClientGroup(o), c.Spec.App)
 	}
-	for ap := range set.List(intent.KindAccessPoint, o.Path) {
+	for ap := range st.List(intent.KindAccessPoint, o.Path) {
 		c.AccessPoints = append(c.AccessPoints, AccessPoint{ap.Path, ap.Spec.(*intent.AccessPointSpec)})
 	}
 	return c
@@ -68,8 +68,8 @@ func accessPointPaths(points []AccessPoint) []intent.Path {
 }
 
 // serviceAccountOf returns the service account of a group's app, or "".
-func serviceAccountOf(set *state.Set, group intent.Path, app string) string {
-	if g := set.Get(group); g != nil {
+func serviceAccountOf(st *state.State, group intent.Path, app string) string {
+	if g := st.Get(group); g != nil {
 		return g.Spec.(*intent.GroupSpec).ServiceAccounts[app]
 	}
 	return ""

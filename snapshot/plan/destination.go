@@ -32,7 +32,7 @@ func destinations(p *service, caller callerLocation, r RoutingRule, out *report)
 	var weights []int
 	for i, s := range r.Spec.Split {
 		to := reachableDestinations(p, caller, s.Version, s.Cluster)
-		if cluster := intent.ParseClusterName(s.Cluster); len(to) == 0 && s.Cluster != "" && p.runsOn(cluster) && !p.reach.CanReach(p.cluster.Path, cluster) {
+		if cluster := intent.ParseClusterName(s.Cluster); len(to) == 0 && s.Cluster != "" && p.runsOn(cluster) && !p.visibility.CanReach(p.cluster.Path, cluster) {
 			continue // the share is meant for the callers in its scope
 		}
 		if len(to) == 0 {
@@ -143,7 +143,7 @@ func apportion(total int, shares []int) []int {
 }
 
 // mirrorDestination returns where copies of calls go: to the nearest instances of a version,
-// or to another inbound, of which the callers must be clients.
+// or to another service, of which the callers must be clients.
 func mirrorDestination(p *service, caller callerLocation, r RoutingRule, port intent.ServicePort, out *report) *Destination {
 	m := r.Spec.Mirror
 	if m.Version != nil {
@@ -153,11 +153,11 @@ func mirrorDestination(p *service, caller callerLocation, r RoutingRule, port in
 		out.problem(r.Path, "mirror: no instance of the version can be reached from here: nothing is mirrored")
 		return nil
 	}
-	other := p.set.Get(r.Spec.MirrorTarget(r.Path))
+	other := p.state.Get(r.Spec.MirrorTarget(r.Path))
 	if other == nil {
 		return nil // validation refuses such a rule
 	}
-	host, ports := hostOfInbound(p, other, caller)
+	host, ports := hostOfService(p, other, caller)
 	if host == "" {
 		out.problem(r.Path, "mirror: callers from namespace %s can't reach %s from this cluster: declare them as its clients, within its scope; nothing is mirrored", caller.namespace, other.Path)
 		return nil
@@ -175,12 +175,12 @@ func mirrorDestination(p *service, caller callerLocation, r RoutingRule, port in
 	return nil // validation refuses such a rule
 }
 
-// hostOfInbound returns the host name and ports by which callers from a location reach
-// another inbound. The name is "" when they can't: they must be among its clients.
+// hostOfService returns the host name and ports by which callers from a location reach
+// another service. The name is "" when they can't: they must be among its clients.
 // Calls from outside the mesh use its Kubernetes name, if it runs on this
 // cluster.
-func hostOfInbound(p *service, other *intent.Object, caller callerLocation) (string, []intent.ServicePort) {
-	target := newService(p.set, other, p.cluster, nil)
+func hostOfService(p *service, other *intent.Object, caller callerLocation) (string, []intent.ServicePort) {
+	target := newService(p.state, other, p.cluster, nil)
 	if caller.isOutsideMesh && target.IsLocal {
 		return target.KubernetesHost, target.Ports
 	}

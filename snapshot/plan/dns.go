@@ -22,16 +22,16 @@ type DNSRecord struct {
 // of all such clusters on which services with this name run. omitted has the host
 // names of gateways that the records can't lead to, because a DNS name has either
 // addresses or one other name.
-func DNSRecords(set *state.Set, host string) (records []DNSRecord, omitted []string) {
+func DNSRecords(st *state.State, host string) (records []DNSRecord, omitted []string) {
 	var addresses []string
-	for inbound := range set.InboundsWithExternalHost(host) {
-		spec := inbound.Spec.(*intent.InboundSpec)
+	for svc := range st.ServicesWithExternalHost(host) {
+		spec := svc.Spec.(*intent.ServiceSpec)
 		if !spec.IsInMesh() {
 			continue // no ingress gateway leads to it
 		}
-		for _, path := range set.ServerClusters(inbound) {
-			cluster := set.Get(path)
-			p := &service{Service: Service{IsLocal: true}, set: set, inbound: inbound, spec: spec, cluster: cluster, clusterSpec: cluster.Spec.(*intent.ClusterSpec)}
+		for _, path := range st.ServerClusters(svc) {
+			cluster := st.Get(path)
+			p := &service{Service: Service{IsLocal: true}, state: st, intent: svc, spec: spec, cluster: cluster, clusterSpec: cluster.Spec.(*intent.ClusterSpec)}
 			zone := p.clusterSpec.DNS
 			if zone == nil || !zone.IsRFC2136() || !zone.Contains(host) {
 				continue
@@ -54,7 +54,7 @@ func planDNSRecords(p *service, x *Ingress, out *report) []DNSRecord {
 		return nil
 	}
 	if !zone.Contains(x.Host) {
-		out.problem(p.inbound.Path, "%s is not published: it is not in zone %s of this cluster: choose an externalName in it", x.Host, zone.Zone)
+		out.problem(p.intent.Path, "%s is not published: it is not in zone %s of this cluster: choose an externalName in it", x.Host, zone.Zone)
 		return nil
 	}
 	if zone.IsRFC2136() {
@@ -62,7 +62,7 @@ func planDNSRecords(p *service, x *Ingress, out *report) []DNSRecord {
 		return nil
 	}
 	if p.clusterSpec.Delivery == intent.DeliverXDS {
-		out.problem(p.inbound.Path, "%s is not published: a DNSEndpoint can't be delivered over xDS, which is all that this cluster takes: set its delivery to both", x.Host)
+		out.problem(p.intent.Path, "%s is not published: a DNSEndpoint can't be delivered over xDS, which is all that this cluster takes: set its delivery to both", x.Host)
 		return nil
 	}
 	return dnsRecords(p, x, out)
@@ -73,9 +73,9 @@ func dnsRecords(p *service, x *Ingress, out *report) []DNSRecord {
 	records, omitted := newDNSRecords(x.Host, publishedAddresses(x))
 	switch {
 	case len(records) == 0:
-		out.problem(p.inbound.Path, "%s is not published: the ingress gateways of this cluster have no address: add one", x.Host)
+		out.problem(p.intent.Path, "%s is not published: the ingress gateways of this cluster have no address: add one", x.Host)
 	case len(omitted) > 0:
-		out.problem(p.inbound.Path, "%s is not published for gateways at %s: a DNS name has either addresses or one other name", x.Host, strings.Join(omitted, ", "))
+		out.problem(p.intent.Path, "%s is not published for gateways at %s: a DNS name has either addresses or one other name", x.Host, strings.Join(omitted, ", "))
 	}
 	return records
 }
@@ -119,11 +119,11 @@ func newDNSRecords(name string, addresses []string) (records []DNSRecord, omitte
 // cluster's zone.
 func sharesZone(p *service) bool {
 	var clusters []intent.Path
-	for _, in := range append(p.set.InboundsOfHost(p.inbound), p.inbound) {
-		clusters = append(clusters, p.set.ServerClusters(in)...)
+	for _, in := range append(p.state.ServicesOfHost(p.intent), p.intent) {
+		clusters = append(clusters, p.state.ServerClusters(in)...)
 	}
 	return slices.ContainsFunc(clusters, func(path intent.Path) bool {
-		other := p.set.Get(path).Spec.(*intent.ClusterSpec)
+		other := p.state.Get(path).Spec.(*intent.ClusterSpec)
 		return path != p.cluster.Path && other.DNS != nil && *other.DNS == *p.clusterSpec.DNS &&
 			len(other.GatewaysOf(intent.Ingress)) > 0
 	})

@@ -11,7 +11,7 @@ import (
 // TestDNSRecords checks which records the server itself publishes. Those of a name lead to
 // all clusters with the provider rfc2136.
 func TestDNSRecords(t *testing.T) {
-	set := fleettest.ReadFleet(t, "../generate/testdata/external-dns-rfc2136/in.yaml")
+	st := fleettest.ReadFleet(t, "../generate/testdata/external-dns-rfc2136/in.yaml")
 	for _, test := range []struct {
 		name    string
 		records []DNSRecord
@@ -24,7 +24,7 @@ func TestDNSRecords(t *testing.T) {
 		{"shop.example.com", []DNSRecord{{DNSName: "shop.example.com", RecordType: "CNAME", Targets: []string{"lb.cloud.example"}}}, []string{}},
 		{"other.example.com", nil, nil},
 	} {
-		records, omitted := DNSRecords(set, test.name)
+		records, omitted := DNSRecords(st, test.name)
 		if diff := cmp.Diff(test.records, records); diff != "" {
 			t.Errorf("records of %s (-want +got):\n%s", test.name, diff)
 		}

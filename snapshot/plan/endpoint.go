@@ -54,18 +54,18 @@ func isHostName(address string) bool {
 
 // findEndpoints finds the clusters to which calls from this cluster can go.
 func findEndpoints(p *service, out *report) {
-	leftOut := p.set.ClustersWithoutService(p.inbound)
-	group := p.inbound.Path.Group()
+	leftOut := p.state.ClustersWithoutService(p.intent)
+	group := p.intent.Path.Group()
 	p.Endpoints = slices.Grow(p.Endpoints, len(p.servers))
-	for _, server := range p.set.RecordsOf(p.servers) {
+	for _, server := range p.state.RecordsOf(p.servers) {
 		if path := server.Path; path == p.cluster.Path {
 			p.Endpoints = slices.Insert(p.Endpoints, 0, p.localEndpoint())
 		} else if _, isLeftOut := slices.BinarySearch(leftOut, path); isLeftOut {
-			out.clusterProblem(p.inbound.Path, "instances on cluster %s receive no calls, because another service has the same name there: resolve that conflict", path.ClusterName())
+			out.clusterProblem(p.intent.Path, "instances on cluster %s receive no calls, because another service has the same name there: resolve that conflict", path.ClusterName())
 		} else if !p.spec.HasSidecar() {
-			out.clusterProblem(p.inbound.Path, "instances on cluster %s can't be reached from here: calls between clusters use mutual TLS, and with management.sidecarProxy no nothing terminates it there", path.ClusterName())
-		} else if !p.set.DataPlane(group, p.spec.App, server).HasSidecars() {
-			out.clusterProblem(p.inbound.Path, "clients with sidecars can't reach its ambient instances on cluster %s, where nothing would terminate their mutual TLS: set dataPlane to sidecar for app %s", path.ClusterName(), p.spec.App)
+			out.clusterProblem(p.intent.Path, "instances on cluster %s can't be reached from here: calls between clusters use mutual TLS, and with management.sidecarProxy no nothing terminates it there", path.ClusterName())
+		} else if !p.state.DataPlane(group, p.spec.App, server).HasSidecars() {
+			out.clusterProblem(p.intent.Path, "clients with sidecars can't reach its ambient instances on cluster %s, where nothing would terminate their mutual TLS: set dataPlane to sidecar for app %s", path.ClusterName(), p.spec.App)
 		} else if s, ok := remoteEndpoint(p, server, out); ok {
 			p.Endpoints = append(p.Endpoints, s)
 		}
@@ -87,7 +87,7 @@ func findEndpoints(p *service, out *report) {
 		return p.EastWestGateway != nil && c.Namespace == p.EastWestGateway.Namespace
 	}
 	if len(p.Endpoints) > 1 && slices.ContainsFunc(p.Callers, sharesGatewayNamespace) {
-		out.problem(p.inbound.Path, "clients in namespace %s, which is that of the east-west gateway, reach only local instances: move them to another namespace", p.EastWestGateway.Namespace)
+		out.problem(p.intent.Path, "clients in namespace %s, which is that of the east-west gateway, reach only local instances: move them to another namespace", p.EastWestGateway.Namespace)
 	}
 }
 
@@ -137,7 +137,7 @@ func remoteGateway(p *service, cluster *intent.Object, r intent.GatewayRole, out
 			return g
 		}
 	}
-	out.clusterProblem(p.inbound.Path, "cluster %s has no %s gateway address, so its instances can't be reached from here: add one to its gateways", cluster.Path.ClusterName(), roleNouns[r])
+	out.clusterProblem(p.intent.Path, "cluster %s has no %s gateway address, so its instances can't be reached from here: add one to its gateways", cluster.Path.ClusterName(), roleNouns[r])
 	return nil
 }
 
@@ -151,14 +151,14 @@ func checkLocalityOrder(p *service, out *report) {
 		return
 	}
 	for _, s := range p.Endpoints {
-		other := p.set.Get(s.Cluster).Spec.(*intent.ClusterSpec)
+		other := p.state.Get(s.Cluster).Spec.(*intent.ClusterSpec)
 		switch {
 		case s.IsLocal():
 		case p.clusterSpec.Region == "":
-			out.problem(p.inbound.Path, "this cluster has no region, so local instances can't come first: add region and zone to its record")
+			out.problem(p.intent.Path, "this cluster has no region, so local instances can't come first: add region and zone to its record")
 			return
 		case p.clusterSpec.Zone == "" && other.Region == p.clusterSpec.Region:
-			out.clusterProblem(p.inbound.Path, "this cluster and %s are both in region %s, so local instances can't come first: add zones to their records", s.Cluster.ClusterName(), other.Region)
+			out.clusterProblem(p.intent.Path, "this cluster and %s are both in region %s, so local instances can't come first: add zones to their records", s.Cluster.ClusterName(), other.Region)
 		}
 	}
 }
@@ -172,7 +172,7 @@ func applyWeights(p *service, servers []Endpoint, weights map[string]int, out *r
 		}
 	}
 	if len(shared) == 0 && len(servers) > 0 {
-		out.problem(p.inbound.Path, "trafficPolicy.locality.weights gives no share to any cluster that can be reached: all get the same")
+		out.problem(p.intent.Path, "trafficPolicy.locality.weights gives no share to any cluster that can be reached: all get the same")
 		for i := range servers {
 			servers[i].Weight = 1
 		}
@@ -194,7 +194,7 @@ func findIngressGateways(p *service, out *report) {
 		return
 	}
 	for _, path := range p.servers {
-		g := remoteGateway(p, p.set.Get(path), intent.Ingress, out)
+		g := remoteGateway(p, p.state.Get(path), intent.Ingress, out)
 		if g == nil {
 			continue
 		}
@@ -203,7 +203,7 @@ func findIngressGateways(p *service, out *report) {
 			addr, err := netip.ParseAddr(a)
 			refused := err == nil && (addr.IsLoopback() || addr.IsLinkLocalUnicast())
 			if refused {
-				out.clusterProblem(p.inbound.Path, "address %s of cluster %s's ingress gateway is left out: Kubernetes takes no loopback or link-local address into an EndpointSlice", a, path.ClusterName())
+				out.clusterProblem(p.intent.Path, "address %s of cluster %s's ingress gateway is left out: Kubernetes takes no loopback or link-local address into an EndpointSlice", a, path.ClusterName())
 			}
 			return refused
 		})
@@ -213,10 +213,10 @@ func findIngressGateways(p *service, out *report) {
 	}
 	keepOneAddressKind(p, out)
 	for _, s := range p.Endpoints {
-		out.clusterProblem(p.inbound.Path, "without a mesh, the route into cluster %s is not generated: forward the traffic that arrives there at %s on %s to service %s/%s", s.Cluster.ClusterName(), strings.Join(s.Addresses, " and "), describePorts(p.Ports), p.Namespace, p.spec.ServiceName)
+		out.clusterProblem(p.intent.Path, "without a mesh, the route into cluster %s is not generated: forward the traffic that arrives there at %s on %s to service %s/%s", s.Cluster.ClusterName(), strings.Join(s.Addresses, " and "), describePorts(p.Ports), p.Namespace, p.spec.ServiceName)
 	}
 	if len(p.Endpoints) > 0 && p.spec.Headless {
-		out.problem(p.inbound.Path, "clients can't call a particular instance on another cluster: the service's name leads to any of them")
+		out.problem(p.intent.Path, "clients can't call a particular instance on another cluster: the service's name leads to any of them")
 	}
 }
 
@@ -230,7 +230,7 @@ func keepOneAddressKind(p *service, out *report) {
 			kept = append(kept, s)
 			continue
 		}
-		out.clusterProblem(p.inbound.Path, "cluster %s is left out: one Kubernetes Service can't stand for the host name of its ingress gateway and the addresses of others too: give that gateway IP addresses", s.Cluster.ClusterName())
+		out.clusterProblem(p.intent.Path, "cluster %s is left out: one Kubernetes Service can't stand for the host name of its ingress gateway and the addresses of others too: give that gateway IP addresses", s.Cluster.ClusterName())
 	}
 	p.Endpoints = kept
 }

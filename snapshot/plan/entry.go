@@ -138,21 +138,21 @@ func (p *service) ingressReachesOtherClusters() bool {
 func (p *service) hasSpanningIngress() bool {
 	hasPeers := len(p.servers) > 1
 	if p.isFormer {
-		hasPeers = len(p.servers) > 0 && p.reach.Scope() != intent.ScopeDefault
+		hasPeers = len(p.servers) > 0 && p.visibility.Scope() != intent.ScopeDefault
 	}
 	if !hasPeers || !p.spec.HasSidecar() || p.needsSimpleTLS() || !p.knowsPodPorts() ||
-		!slices.ContainsFunc(p.inbounds, func(in *intent.Object) bool { return p.set.ExternalHost(in) != "" }) {
+		!slices.ContainsFunc(p.intents, func(in *intent.Object) bool { return p.state.ExternalHost(in) != "" }) {
 		return false
 	}
-	needsSecret := slices.ContainsFunc(p.inbounds, func(in *intent.Object) bool {
-		certs := in.Spec.(*intent.InboundSpec).Certificates()
+	needsSecret := slices.ContainsFunc(p.intents, func(in *intent.Object) bool {
+		certs := in.Spec.(*intent.ServiceSpec).Certificates()
 		return certs != nil && certs.CredentialName == ""
 	})
 	return !slices.ContainsFunc(p.servers, func(path intent.Path) bool {
-		cluster := p.set.Get(path)
+		cluster := p.state.Get(path)
 		spec := cluster.Spec.(*intent.ClusterSpec)
 		return spec.Gateway(intent.Ingress) == nil || needsSecret && spec.Delivery == intent.DeliverXDS ||
-			p.Namespace == RootNamespace(spec) || ServedPlane(p.set, p.inbound, cluster).HasZtunnel()
+			p.Namespace == RootNamespace(spec) || ServedPlane(p.state, p.intent, cluster).HasZtunnel()
 	})
 }
 
@@ -164,7 +164,7 @@ func (p *service) needsSimpleTLS() bool { return p.TLSMode == intent.TLSSimple &
 func planEntry(p *service, e *Entry, out *report) {
 	if e.TLSMode = p.TLSMode; e.CrossesClusters() {
 		if p.needsSimpleTLS() {
-			out.problem(p.inbound.Path, "management.tlsType SIMPLE applies only inside a cluster: calls between clusters use mutual TLS")
+			out.problem(p.intent.Path, "management.tlsType SIMPLE applies only inside a cluster: calls between clusters use mutual TLS")
 		}
 		e.TLSMode = intent.TLSMutual
 	}
@@ -178,7 +178,7 @@ func planEntry(p *service, e *Entry, out *report) {
 		e.Routes = entryRoutes(p, e, out)
 	}
 	if e.HasPodsAndGateways() && !e.IsOrderedByLabels() && p.Locality.Mode == "weighted" {
-		out.problem(p.inbound.Path, "the shares of other clusters don't fail over to this one, because a gateway has a host name: give it IP addresses")
+		out.problem(p.intent.Path, "the shares of other clusters don't fail over to this one, because a gateway has a host name: give it IP addresses")
 	}
 }
 
@@ -186,10 +186,10 @@ func entryLoadBalancing(p *service, e *Entry, out *report) *routing.LoadBalancin
 	switch lb := p.LoadBalancing; {
 	case lb == nil:
 	case lb.Type == "PASSTHROUGH":
-		out.problem(p.inbound.Path, "trafficPolicy.loadBalancing PASSTHROUGH is not possible for %s, whose address is virtual: the default is used", p.Host)
+		out.problem(p.intent.Path, "trafficPolicy.loadBalancing PASSTHROUGH is not possible for %s, whose address is virtual: the default is used", p.Host)
 		return nil
 	case lb.Type == "RANDOM" && p.Locality.Mode == "weighted" && slices.Max(e.AddressWeights()) > 0:
-		out.problem(p.inbound.Path, "trafficPolicy.loadBalancing RANDOM ignores weights, so calls don't follow trafficPolicy.locality.weights: use ROUND_ROBIN or LEAST_REQUEST")
+		out.problem(p.intent.Path, "trafficPolicy.loadBalancing RANDOM ignores weights, so calls don't follow trafficPolicy.locality.weights: use ROUND_ROBIN or LEAST_REQUEST")
 	}
 	return p.LoadBalancing
 }

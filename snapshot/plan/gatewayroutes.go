@@ -9,14 +9,14 @@ import (
 )
 
 // GatewayRoutes names all that callers on other clusters may ask the east-west gateways of a cluster for, to
-// reach the service of an inbound. It includes retained routes. A gateway takes every combination of a name, a
+// reach the service of a service intent. It includes retained routes. A gateway takes every combination of a name, a
 // port and a subset, so a caller can rely on it as long as the list loses no element.
-func GatewayRoutes(set *state.Set, inbound, cluster *intent.Object) (routes []string) {
+func GatewayRoutes(st *state.State, svc, cluster *intent.Object) (routes []string) {
 	var p *service
-	if _, isServer := slices.BinarySearch(set.ServerClusters(inbound), cluster.Path); isServer {
-		p = newService(set, inbound, cluster, nil)
-	} else if retentionOn(set, inbound, cluster) != nil {
-		p = newFormerService(set, inbound, cluster)
+	if _, isServer := slices.BinarySearch(st.ServerClusters(svc), cluster.Path); isServer {
+		p = newService(st, svc, cluster, nil)
+	} else if drainingRouteOn(st, svc, cluster) != nil {
+		p = newFormerService(st, svc, cluster)
 	} else {
 		return nil
 	}

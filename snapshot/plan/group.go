@@ -19,20 +19,20 @@ type Group struct {
 	Waypoint      string        // the name of the group's waypoint, if it needs one
 }
 
-func planGroup(set *state.Set, group, cluster *intent.Object, out *report) *Group {
+func planGroup(st *state.State, group, cluster *intent.Object, out *report) *Group {
 	g := &Group{Namespace: group.Spec.(*intent.GroupSpec).Namespace}
-	g.OwnsNamespace = set.NamespaceOwner(g.Namespace, cluster.Path) == group.Path
-	first := set.SidecarScopeGroup(g.Namespace, cluster.Path)
+	g.OwnsNamespace = st.NamespaceOwner(g.Namespace, cluster.Path) == group.Path
+	first := st.SidecarScopeGroup(g.Namespace, cluster.Path)
 	if first != nil && first.Path == group.Path {
-		g.SidecarScope = planSidecarScope(set, group, cluster, out)
+		g.SidecarScope = planSidecarScope(st, group, cluster, out)
 	}
-	if set.MayUseAmbient() {
+	if st.MayUseAmbient() {
 		name := naming.Object(group.Path, naming.Waypoint)
-		if slices.ContainsFunc(UnitsAt(set, group.Path), func(unit *intent.Object) bool { return WaypointOf(set, unit, cluster) == name }) {
+		if slices.ContainsFunc(UnitsAt(st, group.Path), func(unit *intent.Object) bool { return WaypointOf(st, unit, cluster) == name }) {
 			g.Waypoint = name
 		}
 	}
-	if err := ValidateAmbient(set, group, cluster); err != nil { // the cluster's record has changed
+	if err := ValidateAmbient(st, group, cluster); err != nil { // the cluster's record has changed
 		out.problem(group.Path, "%s", err)
 	}
 	return g

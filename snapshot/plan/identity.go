@@ -43,17 +43,17 @@ func identities(domains, namespaces []string, account string) []Identity {
 }
 
 // trustDomains lists the trust domains of clusters, each once, in order.
-func trustDomains(set *state.Set, clusters []intent.Path) []string {
+func trustDomains(st *state.State, clusters []intent.Path) []string {
 	var out []string
 	for _, c := range clusters {
-		out = append(out, set.Get(c).Spec.(*intent.ClusterSpec).TrustDomain)
+		out = append(out, st.Get(c).Spec.(*intent.ClusterSpec).TrustDomain)
 	}
 	return sorted.Unique(out)
 }
 
 // ownTrustDomain returns the name of this cluster's trust domain in the policies of the service's pods.
 func (p *service) ownTrustDomain() string {
-	hasZtunnel := slices.ContainsFunc(p.podInbounds(), func(o *intent.Object) bool { return ServedPlane(p.set, o, p.cluster).HasZtunnel() })
+	hasZtunnel := slices.ContainsFunc(p.podServices(), func(o *intent.Object) bool { return ServedPlane(p.state, o, p.cluster).HasZtunnel() })
 	if hasZtunnel || p.clusterSpec.TrustDomain == DefaultTrustDomain {
 		return p.clusterSpec.TrustDomain
 	}
@@ -62,24 +62,24 @@ func (p *service) ownTrustDomain() string {
 
 // allowsPatterns reports whether patterns may replace the trust domains of a client. Without a service
 // account its principals end with a wildcard, and Istio allows only one.
-func allowsPatterns(set *state.Set, c *Client) bool {
-	spec := set.Get(c.Path.Inbound()).Spec.(*intent.InboundSpec)
+func allowsPatterns(st *state.State, c *Client) bool {
+	spec := st.Get(c.Path.Service()).Spec.(*intent.ServiceSpec)
 	return c.ServiceAccount != "" && spec.HasSidecar() && !spec.ExactPrincipals
 }
 
 // ClientDomains returns the summary of the trust domains in a client's policies on all clusters.
-func ClientDomains(set *state.Set, client *intent.Object) state.DomainSummary {
-	return set.Reach(set.Get(client.Path.Inbound())).SummarizeDomains(client, allowsPatterns(set, new(NewClient(set, client))))
+func ClientDomains(st *state.State, client *intent.Object) state.DomainSummary {
+	return st.Visibility(st.Get(client.Path.Service())).SummarizeDomains(client, allowsPatterns(st, new(NewClient(st, client))))
 }
 
 // DomainsAt returns the trust domains in the client's policies on a cluster.
-func (c *Client) DomainsAt(set *state.Set, server intent.Path) state.CallerDomains {
-	return set.Reach(set.Get(c.Path.Inbound())).CallerDomains(set.Get(c.Path), server, allowsPatterns(set, c))
+func (c *Client) DomainsAt(st *state.State, server intent.Path) state.CallerDomains {
+	return st.Visibility(st.Get(c.Path.Service())).CallerDomains(st.Get(c.Path), server, allowsPatterns(st, c))
 }
 
 // clientIdentities returns the identities of a client on those of its clusters that may call this one.
 func clientIdentities(p *service, c *Client) Callers {
-	domains := c.DomainsAt(p.set, p.cluster.Path)
+	domains := c.DomainsAt(p.state, p.cluster.Path)
 	admitted, excluded := slices.Clone(domains.Listed), []string(nil)
 	if domains.HasOwn {
 		admitted = append(admitted, p.ownTrustDomain())

@@ -1,10 +1,10 @@
 package plan
 
-// An Inbound has the policies and exposures of one inbound on a cluster where its service runs.
-// Each of the inbounds that describe a service has its own.
+// An Inbound has the policies and exposures of one service intent on a cluster where its service runs.
+// Each of the service intents that describe a service has its own.
 type Inbound struct {
 	Pods          Pods
-	MutualTLS     *MutualTLS // nil if the inbound leaves it to the policies of others
+	MutualTLS     *MutualTLS // nil if the service leaves it to the policies of others
 	Access        Access     // that the pods enforce
 	HasAuditLog   bool       // the sidecars log the calls that dry-run policies would refuse
 	Ingress       *Ingress
@@ -29,7 +29,7 @@ func planInbound(p *service, parts Parts, out *report) *Inbound {
 // planPodPolicies adds the [AccessPart] to in. It must not depend on endpoints or routes.
 func planPodPolicies(p *service, in *Inbound, out *report) {
 	in.NetworkPolicy = planNetworkPolicy(p, out)
-	open := openPorts(p, p.inbound, out)
+	open := openPorts(p, p.intent, out)
 	if !p.IsInMesh {
 		return
 	}

@@ -9,10 +9,10 @@ import (
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
 
-// Ingress describes how clients outside the mesh reach an inbound, through every ingress gateway
+// Ingress describes how clients outside the mesh reach a service, through every ingress gateway
 // of a cluster on which it runs.
 type Ingress struct {
-	Source           // its others are later inbounds of the same service that ask for some of the listeners, too
+	Source           // its others are later service intents of the same service that ask for some of the listeners, too
 	Host      string // the host name that they call
 	Gateways  []*intent.Gateway
 	Listeners []Listener
@@ -50,18 +50,18 @@ type Listener struct {
 	Addresses *AddressFilter // on any other port: nil if gateways accept every address
 }
 
-// planIngress returns nil if clients outside the mesh can't reach the inbound on this cluster.
+// planIngress returns nil if clients outside the mesh can't reach the service on this cluster.
 func planIngress(p *service, out *report) *Ingress {
 	x := planIngressRoutes(p, out)
 	if x == nil {
 		return nil
 	}
 	if x.AllowsGatewayAPI && x.VirtualHost != nil {
-		for _, other := range p.exposedInbounds(p.set.InboundsOfHost(p.inbound)) {
-			if other.Path == p.inbound.Path {
+		for _, other := range p.exposedServices(p.state.ServicesOfHost(p.intent)) {
+			if other.Path == p.intent.Path {
 				continue
 			}
-			if n := planIngressRoutes(newService(p.set, other, p.cluster, nil).ofInbound(), nil); n != nil && n.VirtualHost != nil {
+			if n := planIngressRoutes(newService(p.state, other, p.cluster, nil).ofIntent(), nil); n != nil && n.VirtualHost != nil {
 				x.Neighbors = append(x.Neighbors, n)
 			}
 		}
@@ -91,7 +91,7 @@ func planIngressRoutes(p *service, out *report) *Ingress {
 			x.Listeners[i].Destinations = connectionRoutes(p, from, l.Port, nil)[0].Destinations
 		}
 	}
-	group := p.set.Get(p.inbound.Path.Group()).Spec.(*intent.GroupSpec)
+	group := p.state.Get(p.intent.Path.Group()).Spec.(*intent.GroupSpec)
 	x.AllowsGatewayAPI = group.GatewayAPI && p.clusterSpec.Delivery != intent.DeliverXDS && !x.IsMutual &&
 		(x.VirtualHost == nil || !x.VirtualHost.Server.HasSeveralHosts) && !slices.ContainsFunc(x.Listeners, func(l Listener) bool { return l.IsClosed })
 	return x
@@ -100,21 +100,21 @@ func planIngressRoutes(p *service, out *report) *Ingress {
 // newIngress returns an ingress without routes, or nil if it would have no listener. It reports
 // the ports that can't be exposed.
 func newIngress(p *service, out *report) *Ingress {
-	host := p.set.ExternalHost(p.inbound)
+	host := p.state.ExternalHost(p.intent)
 	if host == "" || !p.IsLocal || p.isLeftOut(state.ExposurePart) {
 		return nil
 	}
-	x := &Ingress{Source: sourceOf(p.inbound), Host: host, Gateways: p.clusterSpec.GatewaysOf(intent.Ingress)}
+	x := &Ingress{Source: sourceOf(p.intent), Host: host, Gateways: p.clusterSpec.GatewaysOf(intent.Ingress)}
 	if len(x.Gateways) == 0 {
-		out.problem(p.inbound.Path, "this cluster has no ingress gateway, so clients outside the mesh can't reach it here: add one to the cluster's gateways")
+		out.problem(p.intent.Path, "this cluster has no ingress gateway, so clients outside the mesh can't reach it here: add one to the cluster's gateways")
 		return nil
 	}
 	exposures, left := p.spec.Exposures()
 	for _, port := range left {
 		if port.Protocol == "UDP" {
-			out.problem(p.inbound.Path, "port %d is UDP, which ingress gateways don't support: clients outside the mesh can't reach it", port.Port)
+			out.problem(p.intent.Path, "port %d is UDP, which ingress gateways don't support: clients outside the mesh can't reach it", port.Port)
 		} else {
-			out.problem(p.inbound.Path, "clients outside the mesh can't reach port %d: %s leads only to the first HTTP or TLS port of the service", port.Port, host)
+			out.problem(p.intent.Path, "clients outside the mesh can't reach port %d: %s leads only to the first HTTP or TLS port of the service", port.Port, host)
 		}
 	}
 	exposures = leaveToOthers(p, x, exposures)
@@ -132,18 +132,18 @@ func newIngress(p *service, out *report) *Ingress {
 	return x
 }
 
-// leaveToOthers returns the exposures without those that an earlier inbound of the same
-// service has, too: each is generated once. It notes the later inbounds that have some of
+// leaveToOthers returns the exposures without those that an earlier service intent of the same
+// service has, too: each is generated once. It notes the later service intents that have some of
 // the remaining ones.
 func leaveToOthers(p *service, x *Ingress, exposures []intent.Exposure) []intent.Exposure {
-	for _, other := range p.set.InboundsOfService(p.inbound) {
-		if p.set.IsLeftOut(other, state.ExposurePart, p.cluster.Path) {
+	for _, other := range p.state.IntentsOfService(p.intent) {
+		if p.state.IsLeftOut(other, state.ExposurePart, p.cluster.Path) {
 			continue
 		}
-		isTheirs := func(e intent.Exposure) bool { return p.set.HasSameExposure(p.inbound, other, &e) }
-		if other.Path < p.inbound.Path {
+		isTheirs := func(e intent.Exposure) bool { return p.state.HasSameExposure(p.intent, other, &e) }
+		if other.Path < p.intent.Path {
 			exposures = slices.DeleteFunc(exposures, isTheirs)
-		} else if other.Path > p.inbound.Path && slices.ContainsFunc(exposures, isTheirs) {
+		} else if other.Path > p.intent.Path && slices.ContainsFunc(exposures, isTheirs) {
 			x.Others = append(x.Others, other.Path)
 		}
 	}
@@ -167,16 +167,16 @@ func chooseCertificates(p *service, x *Ingress, exposures []intent.Exposure, out
 	}
 	switch {
 	case len(ended) == 0:
-		out.problem(p.inbound.Path, "external.externalCerts have no effect: the service terminates TLS itself")
+		out.problem(p.intent.Path, "external.externalCerts have no effect: the service terminates TLS itself")
 		return others
 	case certs.CredentialName != "":
 		x.Credential = certs.CredentialName
 		return exposures
 	case p.clusterSpec.Delivery == intent.DeliverXDS:
-		out.problem(p.inbound.Path, "the Secret with external.externalCerts can't be delivered over xDS, which is all that this cluster takes, so clients outside the mesh can't reach port %d: set the cluster's delivery to both, or name a Secret that is there in credentialName", ended[0].Port.Port)
+		out.problem(p.intent.Path, "the Secret with external.externalCerts can't be delivered over xDS, which is all that this cluster takes, so clients outside the mesh can't reach port %d: set the cluster's delivery to both, or name a Secret that is there in credentialName", ended[0].Port.Port)
 		return others
 	}
-	x.Certificates, x.Credential = certs, naming.Object(p.inbound.Path, naming.External)
+	x.Certificates, x.Credential = certs, naming.Object(p.intent.Path, naming.External)
 	x.IsMutual = certs.CACertificate != ""
 	return exposures
 }

@@ -25,16 +25,16 @@ func planInstances(p *service, out *report) (instances []Instance) {
 	if !hasRemoteEndpoint(p.reachable) {
 		return nil
 	}
-	account := serviceAccountOf(p.set, p.inbound.Path.Group(), p.spec.App)
+	account := serviceAccountOf(p.state, p.intent.Path.Group(), p.spec.App)
 	for _, endpoint := range p.reachable {
 		host := naming.InstanceHost(endpoint.Cluster.ClusterName(), p.Host)
 		if msg := field.CheckHost(host); msg != "" {
-			out.clusterProblem(p.inbound.Path, "the instance on cluster %s has no name of its own, which %s: choose a shorter globalName", endpoint.Cluster.ClusterName(), msg)
+			out.clusterProblem(p.intent.Path, "the instance on cluster %s has no name of its own, which %s: choose a shorter globalName", endpoint.Cluster.ClusterName(), msg)
 			continue
 		}
-		instance := Instance{Cluster: endpoint.Cluster, Addresses: virtualAddresses(p.set.InstanceVIP(p.Host), p.IPFamilies)}
+		instance := Instance{Cluster: endpoint.Cluster, Addresses: virtualAddresses(p.state.InstanceVIP(p.Host), p.IPFamilies)}
 		if account != "" {
-			domain := p.set.Get(endpoint.Cluster).Spec.(*intent.ClusterSpec).TrustDomain
+			domain := p.state.Get(endpoint.Cluster).Spec.(*intent.ClusterSpec).TrustDomain
 			instance.Identities = []Identity{{domain, p.Namespace, account}}
 		}
 		for _, c := range p.Callers {

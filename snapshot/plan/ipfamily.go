@@ -94,9 +94,9 @@ func dialableAddresses(p *service, path intent.Path, g *intent.Gateway, out *rep
 		theirs, ours = ours, theirs
 	}
 	if !p.IPFamilies.IsStated {
-		out.clusterProblem(p.inbound.Path, "the gateway of cluster %s has %s addresses only, and nothing shows that this cluster has %s: state this cluster's ipFamilies", path.ClusterName(), theirs, theirs)
+		out.clusterProblem(p.intent.Path, "the gateway of cluster %s has %s addresses only, and nothing shows that this cluster has %s: state this cluster's ipFamilies", path.ClusterName(), theirs, theirs)
 		return addresses
 	}
-	out.clusterProblem(p.inbound.Path, "the gateway of cluster %s has %s addresses only and this cluster has %s only, so instances there can't be reached from here: give that gateway an %s address", path.ClusterName(), theirs, ours, ours)
+	out.clusterProblem(p.intent.Path, "the gateway of cluster %s has %s addresses only and this cluster has %s only, so instances there can't be reached from here: give that gateway an %s address", path.ClusterName(), theirs, ours, ours)
 	return nil
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// planJWT returns the token rules of an inbound, with the stored keys in the place of each jwksUri.
+// planJWT returns the token rules of a service, with the stored keys in the place of each jwksUri.
 // istiod keeps the keys that it fetches in memory only, so after a restart without a link to the
 // issuer it would refuse every token. A rule keeps its jwksUri until the store has keys for it.
 func planJWT(p *service, out *report) []intent.JWTRule {
@@ -21,19 +21,19 @@ func planJWT(p *service, out *report) []intent.JWTRule {
 		if !rule.HasKeySet() {
 			continue
 		}
-		keys, consequence := p.set.KeySet(rule.JWKSURI), "istiod has to fetch them itself, and refuses all tokens if it can't"
+		keys, consequence := p.state.KeySet(rule.JWKSURI), "istiod has to fetch them itself, and refuses all tokens if it can't"
 		if keys.JWKS != "" {
 			rules[i].JWKSURI, rules[i].JWKS, consequence = "", keys.JWKS, "The last good keys stay in use"
 		}
 		if keys.Failure != "" {
-			out.problem(p.inbound.Path, "the keys of issuer %q can't be fetched from its jwksUri: %s. %s", field.Clip(rule.Issuer), keys.Failure, consequence)
+			out.problem(p.intent.Path, "the keys of issuer %q can't be fetched from its jwksUri: %s. %s", field.Clip(rule.Issuer), keys.Failure, consequence)
 		}
 	}
 	return rules
 }
 
-// dropTokenAccess removes the calls that depend on a token from ALLOW policies. It is for an inbound whose pods
-// verify tokens with the keys of another inbound, which it does not trust.
+// dropTokenAccess removes the calls that depend on a token from ALLOW policies. It is for a service whose pods
+// verify tokens with the keys of another service, which it does not trust.
 func dropTokenAccess(policies []Policy) {
 	needsToken := func(s Scope) bool {
 		return len(s.Users) > 0 || slices.ContainsFunc(s.Conditions, func(c intent.Condition) bool { return strings.HasPrefix(c.Key, "request.auth.") })

@@ -16,9 +16,9 @@ func TestStoredKeys(t *testing.T) {
 		failed    = `the keys of issuer "login" can't be fetched from its jwksUri: it is away. `
 	)
 	byURI, inline := intent.JWTRule{Issuer: "login", JWKSURI: uri}, intent.JWTRule{Issuer: "login", JWKS: keys}
-	m, spec, inbound := fleettest.Fleet(t, 2), fleettest.InboundSpec(0), fleettest.InboundPath(0, 0)
+	m, spec, svc := fleettest.Fleet(t, 2), fleettest.ServiceSpec(0), fleettest.ServicePath(0, 0)
 	spec.JWT = []intent.JWTRule{byURI}
-	m.MustApply(t, fleettest.PutOp(t, inbound, spec))
+	m.MustApply(t, fleettest.PutOp(t, svc, spec))
 	for _, c := range []struct {
 		stored  intent.KeySetSpec
 		rule    intent.JWTRule
@@ -29,8 +29,8 @@ func TestStoredKeys(t *testing.T) {
 		{intent.KeySetSpec{URI: uri, Failure: "it is away"}, byURI, failed + "istiod has to fetch them itself, and refuses all tokens if it can't"},
 	} {
 		m.MustApply(t, fleettest.PutOp(t, intent.KeySetPath(uri), &c.stored))
-		set, problem := m.Set(), ""
-		unit := plan.Build(set, set.Get(inbound), set.Get(fleettest.ClusterPath(0)))
+		st, problem := m.State(), ""
+		unit := plan.Build(st, st.Get(svc), st.Get(fleettest.ClusterPath(0)))
 		for _, p := range unit.Problems {
 			problem += p.Message
 		}

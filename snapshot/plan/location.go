@@ -43,7 +43,7 @@ func (p *service) hasOwnVirtualService() bool {
 	for _, c := range p.Callers {
 		namespaces = append(namespaces, c.Namespace)
 	}
-	return p.set.HasVirtualService(p.inbound, p.cluster, namespaces)
+	return p.state.HasVirtualService(p.intent, p.cluster, namespaces)
 }
 
 // kubernetesHostLocations returns the locations of callers on this cluster that call the
@@ -51,13 +51,13 @@ func (p *service) hasOwnVirtualService() bool {
 // others. If the global name leads to other clusters, too, the calls of clients are routed to
 // it. The others reach only the instances on this cluster.
 func kubernetesHostLocations(p *service, out *report) []callerLocation {
-	reach := map[string]bool{}
+	visibility := map[string]bool{}
 	for _, e := range p.Entries {
-		reach[e.VisibleTo] = len(e.Clients) > 0 && hasRemoteEndpoint(e.Endpoints)
+		visibility[e.VisibleTo] = len(e.Clients) > 0 && hasRemoteEndpoint(e.Endpoints)
 	}
 	var locations []callerLocation
 	for _, c := range p.Callers {
-		l := callerLocation{host: p.KubernetesHost, namespace: c.Namespace, reachesOtherClusters: reach[c.Namespace], isShared: true}
+		l := callerLocation{host: p.KubernetesHost, namespace: c.Namespace, reachesOtherClusters: visibility[c.Namespace], isShared: true}
 		if l.reachesOtherClusters && canLeaveKubernetesHost(p, out) {
 			l.host = p.Host
 		}
@@ -70,7 +70,7 @@ func kubernetesHostLocations(p *service, out *report) []callerLocation {
 // name. It reports those that can't.
 func canLeaveKubernetesHost(p *service, out *report) bool {
 	stay := func(calls, reason string) {
-		out.problem(p.inbound.Path, "%s to %s stay on this cluster, because %s: call %s to reach other clusters, too", calls, p.KubernetesHost, reason, p.Host)
+		out.problem(p.intent.Path, "%s to %s stay on this cluster, because %s: call %s to reach other clusters, too", calls, p.KubernetesHost, reason, p.Host)
 	}
 	switch {
 	case !p.knowsPodPorts():

@@ -8,22 +8,22 @@ import (
 )
 
 // MutualTLS says whether the pods of a service require mutual TLS or also accept plain text.
-// All inbounds that select the pods have the same, so it does not matter whose policy Istio uses.
+// All service intents that select the pods have the same, so it does not matter whose policy Istio uses.
 type MutualTLS struct {
 	IsRequired bool
 	PlainPorts []int         // the exceptions, if it is required
-	Origins    []intent.Path // the inbounds of the pods that have a sidecar
+	Origins    []intent.Path // the services of the pods that have a sidecar
 }
 
-// planMutualTLS requires mutual TLS at a port if one of its inbounds does, or if no inbound has
-// the port or leaves it open, and some inbound requires it. An audited inbound requires nothing and
+// planMutualTLS requires mutual TLS at a port if one of its services does, or if no service has
+// the port or leaves it open, and some service requires it. An audited service requires nothing and
 // has no policy of its own, which would override a stricter one of the namespace or the mesh.
 func planMutualTLS(p *service, out *report) *MutualTLS {
 	if !p.spec.HasSidecar() {
 		return nil
 	}
 	if p.inRootNamespace() {
-		out.problem(p.inbound.Path, "namespace %s is the root namespace of Istio on this cluster, where policies would match workloads of every namespace: it gets no PeerAuthentication, no RequestAuthentication and no AuthorizationPolicy", p.Namespace)
+		out.problem(p.intent.Path, "namespace %s is the root namespace of Istio on this cluster, where policies would match workloads of every namespace: it gets no PeerAuthentication, no RequestAuthentication and no AuthorizationPolicy", p.Namespace)
 		return nil
 	}
 	checkSimpleTLS(p, out)
@@ -32,8 +32,8 @@ func planMutualTLS(p *service, out *report) *MutualTLS {
 	}
 	m := &MutualTLS{}
 	var closed, open []string
-	for _, o := range p.podInbounds() {
-		spec := o.Spec.(*intent.InboundSpec)
+	for _, o := range p.podServices() {
+		spec := o.Spec.(*intent.ServiceSpec)
 		if !spec.HasSidecar() {
 			continue
 		}
@@ -52,7 +52,7 @@ func planMutualTLS(p *service, out *report) *MutualTLS {
 			number, _ := strconv.Atoi(port) // written by TargetPorts
 			m.PlainPorts = append(m.PlainPorts, number)
 		} else if p.TLSMode != intent.TLSMutual && slices.Contains(p.Pods.Ports, port) {
-			out.problem(p.inbound.Path, "port %s of its pods requires mutual TLS, because another inbound intent with the same pods and port does", port)
+			out.problem(p.intent.Path, "port %s of its pods requires mutual TLS, because another inbound intent with the same pods and port does", port)
 		}
 	}
 	return m
@@ -64,9 +64,9 @@ func checkSimpleTLS(p *service, out *report) {
 		return
 	}
 	if p.spec.IsHTTP() {
-		out.problem(p.inbound.Path, "sidecars refuse TLS for the app on HTTP ports, so with management.tlsType SIMPLE calls inside a cluster fail there: make these ports HTTPS, or use MUTUAL")
+		out.problem(p.intent.Path, "sidecars refuse TLS for the app on HTTP ports, so with management.tlsType SIMPLE calls inside a cluster fail there: make these ports HTTPS, or use MUTUAL")
 	}
 	if len(p.clients) > 0 && p.restrictsCallers() {
-		out.problem(p.inbound.Path, "clients are recognized by their mutual TLS identity, and with management.tlsType SIMPLE calls inside a cluster have none: they are refused")
+		out.problem(p.intent.Path, "clients are recognized by their mutual TLS identity, and with management.tlsType SIMPLE calls inside a cluster have none: they are refused")
 	}
 }

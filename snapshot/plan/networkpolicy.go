@@ -38,20 +38,20 @@ type Peer struct {
 //
 // Without a mesh, authorization "open" accepts every pod of the cluster and the
 // clients' CIDRs. Otherwise only declared clients may connect, and nobody if there
-// are none. In a mesh, there is a policy only if the inbound limits who may call.
+// are none. In a mesh, there is a policy only if the service intent limits who may call.
 //
 // A policy applies to the pods, and closes every port that it does not open. So it
 // also opens the ports of other services of the same pods that have no policy of
 // their own, to every pod of the cluster.
 func planNetworkPolicy(p *service, out *report) *NetworkPolicy {
 	if !p.spec.HasSidecar() && p.spec.IsAudited() {
-		out.problem(p.inbound.Path, "calls are neither refused nor audited, because a NetworkPolicy has no dry run: give the pods a sidecar, or set authorization to clients or open")
+		out.problem(p.intent.Path, "calls are neither refused nor audited, because a NetworkPolicy has no dry run: give the pods a sidecar, or set authorization to clients or open")
 	}
-	if !hasNetworkPolicy(p.inbound) {
+	if !hasNetworkPolicy(p.intent) {
 		return nil
 	}
 	if p.spec.IsInMesh() {
-		out.problem(p.inbound.Path, "NOT ENFORCED BY IDENTITY: with management.sidecarProxy no, no proxy authenticates callers. A NetworkPolicy in the cluster's bundle limits calls to the namespaces, pods and CIDRs of declared clients, by port only, if the network of the cluster enforces it")
+		out.problem(p.intent.Path, "NOT ENFORCED BY IDENTITY: with management.sidecarProxy no, no proxy authenticates callers. A NetworkPolicy in the cluster's bundle limits calls to the namespaces, pods and CIDRs of declared clients, by port only, if the network of the cluster enforces it")
 	}
 	var rules []NetworkRule
 	var origins []intent.Path
@@ -81,27 +81,27 @@ func planNetworkPolicy(p *service, out *report) *NetworkPolicy {
 	return &NetworkPolicy{append(rules, openPortRules(p)...), origins}
 }
 
-// unprotectedPorts finds the inbounds that select the same pods and have no
+// unprotectedPorts finds the services that select the same pods and have no
 // NetworkPolicy, and those of their ports that no NetworkPolicy protects.
 func unprotectedPorts(p *service) (others []intent.Path, ports []intent.ServicePort) {
 	guarded := slices.Clone(p.Ports)
 	var theirs []intent.ServicePort
 	for _, other := range p.overlapping {
 		if hasNetworkPolicy(other) {
-			guarded = append(guarded, other.Spec.(*intent.InboundSpec).AllPorts()...)
+			guarded = append(guarded, other.Spec.(*intent.ServiceSpec).AllPorts()...)
 		} else {
-			theirs = append(theirs, other.Spec.(*intent.InboundSpec).AllPorts()...)
+			theirs = append(theirs, other.Spec.(*intent.ServiceSpec).AllPorts()...)
 			others = append(others, other.Path)
 		}
 	}
 	return others, policyPorts(theirs, guarded)
 }
 
-// hasNetworkPolicy reports whether an inbound has a NetworkPolicy on the clusters where it
+// hasNetworkPolicy reports whether a service has a NetworkPolicy on the clusters where it
 // runs.
-func hasNetworkPolicy(inbound *intent.Object) bool {
-	spec := inbound.Spec.(*intent.InboundSpec)
-	return !spec.HasSidecar() && !spec.IsAudited() && (!spec.IsInMesh() || intent.RestrictsCallers(inbound))
+func hasNetworkPolicy(svc *intent.Object) bool {
+	spec := svc.Spec.(*intent.ServiceSpec)
+	return !spec.HasSidecar() && !spec.IsAudited() && (!spec.IsInMesh() || intent.RestrictsCallers(svc))
 }
 
 // networkClient is a client as a NetworkPolicy describes it.
@@ -117,7 +117,7 @@ func newNetworkClient(p *service, c *Client, out *report) networkClient {
 	switch {
 	case p.spec.Authorization == intent.AuthorizeOpen:
 		deny = nil // access points have no effect, as with a sidecar
-	case p.restrictsCallers() && p.set.RestrictsClient(p.set.Get(c.Path)):
+	case p.restrictsCallers() && p.state.RestrictsClient(p.state.Get(c.Path)):
 		n.allowed = nil
 		for _, ap := range allow {
 			n.allowed = append(n.allowed, allowedPorts(p, ap, out)...)

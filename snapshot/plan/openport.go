@@ -8,41 +8,41 @@ import (
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
 
-// openPorts returns the openPorts of an inbound, in order. It leaves out the ports of other inbounds of
+// openPorts returns the openPorts of a service, in order. It leaves out the ports of other services of
 // the pods: only their own authorization opens them.
-func openPorts(p *service, inbound *intent.Object, out *report) []string {
+func openPorts(p *service, svc *intent.Object, out *report) []string {
 	var ports []string
-	for _, port := range inbound.Spec.(*intent.InboundSpec).OpenPorts {
+	for _, port := range svc.Spec.(*intent.ServiceSpec).OpenPorts {
 		ports = append(ports, strconv.Itoa(port))
 	}
 	if ports = sorted.Unique(ports); len(ports) == 0 {
 		return nil
 	}
-	for _, other := range p.podInbounds() {
+	for _, other := range p.podServices() {
 		if theirs := CommonPorts(ports, other); len(theirs) > 0 {
-			out.problem(inbound.Path, "openPorts has no effect on ports %s of the pods, which belong to %s", strings.Join(theirs, ", "), other.Path)
+			out.problem(svc.Path, "openPorts has no effect on ports %s of the pods, which belong to %s", strings.Join(theirs, ", "), other.Path)
 			ports = without(ports, theirs)
 		}
 	}
 	return ports
 }
 
-// allOpenPorts returns the ports that any inbound of the pods leaves open, in order.
+// allOpenPorts returns the ports that any service of the pods leaves open, in order.
 func allOpenPorts(p *service) []string {
 	var ports []string
-	for _, in := range p.podInbounds() {
+	for _, in := range p.podServices() {
 		ports = append(ports, openPorts(p, in, nil)...)
 	}
 	return sorted.Unique(ports)
 }
 
-// openPortPolicies let everybody call the open ports of an inbound. Pods without an ALLOW policy get
+// openPortPolicies let everybody call the open ports of a service. Pods without an ALLOW policy get
 // none, because the first one closes all other ports.
 func openPortPolicies(p *service, ports []string) []Policy {
 	if len(ports) == 0 || !p.spec.HasSidecar() || p.inRootNamespace() || !hasRestrictedPods(p) {
 		return nil
 	}
-	return []Policy{{Kind: OpenPortPolicy, Owner: p.inbound.Path, Action: intent.Allow, Rules: []AccessRule{{Callers{IsEverybody: true}, portScopes(ports)}}}}
+	return []Policy{{Kind: OpenPortPolicy, Owner: p.intent.Path, Action: intent.Allow, Rules: []AccessRule{{Callers{IsEverybody: true}, portScopes(ports)}}}}
 }
 
 // openPortRules let every pod of the cluster connect to the open ports of pods without a sidecar.

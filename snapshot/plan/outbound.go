@@ -10,9 +10,9 @@ import (
 )
 
 // An ExternalService is a host outside the mesh that the apps of one namespace on one
-// cluster call. It has an outbound for each app and port, in path order.
+// cluster call. It has an external service for each app and port, in path order.
 //
-// All outbounds of the host share a ServiceEntry and a DestinationRule, which are
+// All external services of the host share a ServiceEntry and a DestinationRule, which are
 // generated for the first of them. istiod merges ServiceEntries of one host only
 // when they are alike, and uses the traffic policy of only one DestinationRule: the
 // other ports would lose their TLS, and their calls would leave in plain text.
@@ -26,18 +26,18 @@ type ExternalService struct {
 	Gateway        *intent.Gateway // the egress gateway through which all calls leave, or nil
 	GatewayCallers []Identity      // whose calls the gateway passes on with the settings of Own
 
-	hasAmbientRefusal bool // see [ExternalCallRefusal]
+	hasAmbientRejection bool // see [ExternalCallRejection]
 }
 
 // An Outbound is one app's use of one port of an external service.
 type Outbound struct {
 	Source
-	Spec *intent.OutboundSpec
+	Spec *intent.ExternalServiceSpec
 
 	account string // the app's service account, or "" if it is unknown
 }
 
-// Ports returns the first outbound of each port. The others differ from it only in their apps and credentials.
+// Ports returns the first external service of each port. The others differ from it only in their apps and credentials.
 func (e *ExternalService) Ports() (out []*Outbound) {
 	for i := range e.Outbounds {
 		if o := &e.Outbounds[i]; e.firstAt(o.Spec.Port) == o {
@@ -51,35 +51,35 @@ func (e *ExternalService) firstAt(port int) *Outbound {
 	return &e.Outbounds[slices.IndexFunc(e.Outbounds, func(o Outbound) bool { return o.Spec.Port == port })]
 }
 
-// OutboundFor returns the first outbound with a port and an appLabel, which may be "", or nil if there
+// ExternalServiceFor returns the first external service with a port and an appLabel, which may be "", or nil if there
 // is none. The others have the same settings.
-func (e *ExternalService) OutboundFor(port int, label string) *Outbound {
+func (e *ExternalService) ExternalServiceFor(port int, label string) *Outbound {
 	if i := slices.IndexFunc(e.Outbounds, func(o Outbound) bool { return o.Spec.Port == port && o.Spec.AppLabel == label }); i >= 0 {
 		return &e.Outbounds[i]
 	}
 	return nil
 }
 
-// OwnsSharedObjects reports whether the planned outbound is the first.
+// OwnsSharedObjects reports whether the planned external service is the first.
 func (e *ExternalService) OwnsSharedObjects() bool { return e.Own == &e.Outbounds[0] }
 
 // IsBlocked reports whether calls must fail, because they can't leave the cluster as the intents require.
 func (e *ExternalService) IsBlocked() bool {
 	lacksGateway := e.Own.Spec.EgressGateway && e.Gateway == nil
-	return lacksGateway || e.hasAmbientRefusal
+	return lacksGateway || e.hasAmbientRejection
 }
 
-// HasCredentials reports whether any outbound has certificates.
+// HasCredentials reports whether any external service has certificates.
 func (e *ExternalService) HasCredentials() bool {
 	return slices.ContainsFunc(e.Outbounds, func(o Outbound) bool { return o.Spec.HasCredentials() })
 }
 
-func newExternalService(set *state.Set, unit, cluster *intent.Object) *ExternalService {
-	e := &ExternalService{Namespace: set.Namespace(unit.Path), Host: unit.Spec.(*intent.OutboundSpec).ExternalServiceName}
-	for other := range set.OutboundsWithSameHost(unit) {
-		if Concerns(set, other, cluster) && (other.Path == unit.Path || !set.IsLeftOut(other, state.WholeIntent, cluster.Path)) {
-			spec := other.Spec.(*intent.OutboundSpec)
-			e.Outbounds = append(e.Outbounds, Outbound{sourceOf(other), spec, serviceAccountOf(set, other.Path.Group(), spec.App)})
+func newExternalService(st *state.State, unit, cluster *intent.Object) *ExternalService {
+	e := &ExternalService{Namespace: st.Namespace(unit.Path), Host: unit.Spec.(*intent.ExternalServiceSpec).ExternalServiceName}
+	for other := range st.ExternalServicesWithSameHost(unit) {
+		if Concerns(st, other, cluster) && (other.Path == unit.Path || !st.IsLeftOut(other, state.WholeIntent, cluster.Path)) {
+			spec := other.Spec.(*intent.ExternalServiceSpec)
+			e.Outbounds = append(e.Outbounds, Outbound{sourceOf(other), spec, serviceAccountOf(st, other.Path.Group(), spec.App)})
 		}
 	}
 	if i := slices.IndexFunc(e.Outbounds, func(o Outbound) bool { return o.Path == unit.Path }); i >= 0 {
@@ -90,13 +90,13 @@ func newExternalService(set *state.Set, unit, cluster *intent.Object) *ExternalS
 
 // planExternalService plans how apps call a service outside the mesh: directly from their
 // sidecars, or through the cluster's egress gateway.
-func planExternalService(set *state.Set, unit, cluster *intent.Object, out *report) *ExternalService {
-	e, record := newExternalService(set, unit, cluster), cluster.Spec.(*intent.ClusterSpec)
+func planExternalService(st *state.State, unit, cluster *intent.Object, out *report) *ExternalService {
+	e, record := newExternalService(st, unit, cluster), cluster.Spec.(*intent.ClusterSpec)
 	spec := e.Own.Spec
-	e.Addresses = e.addresses(set, cluster)
-	if reason := ExternalCallRefusal(set, unit, cluster); reason != "" {
+	e.Addresses = e.addresses(st, cluster)
+	if reason := ExternalCallRejection(st, unit, cluster); reason != "" {
 		out.problem(unit.Path, "%s", reason)
-		e.hasAmbientRefusal = true
+		e.hasAmbientRejection = true
 		return e
 	}
 	if spec.EgressGateway {
@@ -109,62 +109,62 @@ func planExternalService(set *state.Set, unit, cluster *intent.Object, out *repo
 }
 
 // addresses returns the addresses that apps dial: the service's own, or virtual ones.
-func (e *ExternalService) addresses(set *state.Set, cluster *intent.Object) (out []string) {
+func (e *ExternalService) addresses(st *state.State, cluster *intent.Object) (out []string) {
 	for _, o := range e.Outbounds {
 		if own := o.Spec.Addresses(); len(own) > 0 {
 			return own
 		}
 		if o.Spec.NeedsVIP() {
-			out = virtualAddresses(set.VIP(e.Host), clusterIPFamilies(cluster))
+			out = virtualAddresses(st.VIP(e.Host), clusterIPFamilies(cluster))
 		}
 	}
 	return out
 }
 
-// gatewayCallers returns the apps whose sidecars may use the planned outbound: those with its port and label.
+// gatewayCallers returns the apps whose sidecars may use the planned external service: those with its port and label.
 func (e *ExternalService) gatewayCallers(out *report) (callers []Identity) {
-	if reason := e.Own.gatewayRefusal(); reason != "" {
+	if reason := e.Own.gatewayRejection(); reason != "" {
 		out.problem(e.Own.Path, "%s", reason)
 	}
 	for _, o := range e.Outbounds {
 		id := Identity{OwnTrustDomain, e.Namespace, cmp.Or(o.account, AnyAccount)}
-		if o.Spec.Port == e.Own.Spec.Port && o.Spec.AppLabel == e.Own.Spec.AppLabel && o.gatewayRefusal() == "" && !slices.Contains(callers, id) {
+		if o.Spec.Port == e.Own.Spec.Port && o.Spec.AppLabel == e.Own.Spec.AppLabel && o.gatewayRejection() == "" && !slices.Contains(callers, id) {
 			callers = append(callers, id)
 		}
 	}
 	return callers
 }
 
-// gatewayRefusal returns why an egress gateway refuses the app's calls, or "". An app of which neither
+// gatewayRejection returns why an egress gateway refuses the app's calls, or "". An app of which neither
 // label nor service account is known stands for its whole namespace, so it gets no client certificate.
-func (o *Outbound) gatewayRefusal() string {
+func (o *Outbound) gatewayRejection() string {
 	if o.account != "" || o.Spec.AppLabel != "" || !o.Spec.HasClientCertificate() {
 		return ""
 	}
 	return "the egress gateway refuses its calls, because nothing says which pods may use the client certificate: set appLabel, or add app " + o.Spec.App + " to the serviceAccounts of its group"
 }
 
-// CredentialRefusal returns why the app of an outbound can't use its credentials, or "".
-func CredentialRefusal(set *state.Set, unit *intent.Object) string {
-	spec := unit.Spec.(*intent.OutboundSpec)
+// CredentialRejection returns why the app of an external service can't use its credentials, or "".
+func CredentialRejection(st *state.State, unit *intent.Object) string {
+	spec := unit.Spec.(*intent.ExternalServiceSpec)
 	if !spec.EgressGateway {
 		return ""
 	}
-	outbound := Outbound{Spec: spec, account: serviceAccountOf(set, unit.Path.Group(), spec.App)}
-	return outbound.gatewayRefusal()
+	external := Outbound{Spec: spec, account: serviceAccountOf(st, unit.Path.Group(), spec.App)}
+	return external.gatewayRejection()
 }
 
-// ExternalCallRefusal returns why ambient mode prevents the calls of an outbound on a cluster, or "".
-// The outbounds of a namespace share one ServiceEntry for a host, so one ambient app blocks them all.
-func ExternalCallRefusal(set *state.Set, unit, cluster *intent.Object) string {
-	if !set.MayUseAmbient() {
+// ExternalCallRejection returns why ambient mode prevents the calls of an external service on a cluster, or "".
+// The external services of a namespace share one ServiceEntry for a host, so one ambient app blocks them all.
+func ExternalCallRejection(st *state.State, unit, cluster *intent.Object) string {
+	if !st.MayUseAmbient() {
 		return ""
 	}
-	for other := range set.OutboundsWithSameHost(unit) {
-		spec := other.Spec.(*intent.OutboundSpec)
-		isDelivered := Concerns(set, other, cluster) && !set.IsLeftOut(other, state.WholeIntent, cluster.Path)
+	for other := range st.ExternalServicesWithSameHost(unit) {
+		spec := other.Spec.(*intent.ExternalServiceSpec)
+		isDelivered := Concerns(st, other, cluster) && !st.IsLeftOut(other, state.WholeIntent, cluster.Path)
 		needsSidecar := spec.EgressGateway || spec.OriginatesTLS()
-		if isDelivered && needsSidecar && set.DataPlane(other.Path.Group(), spec.App, cluster).HasZtunnel() {
+		if isDelivered && needsSidecar && st.DataPlane(other.Path.Group(), spec.App, cluster).HasZtunnel() {
 			return "ambient mode does not support tls or egressGateway for an external service, so app " + spec.App +
 				" needs sidecars: set its dataPlane to sidecar, or remove these fields and let the app open TLS itself"
 		}
@@ -172,10 +172,10 @@ func ExternalCallRefusal(set *state.Set, unit, cluster *intent.Object) string {
 	return ""
 }
 
-// EgressGateway returns the egress gateway through which calls of an outbound leave a cluster, or nil if
+// EgressGateway returns the egress gateway through which calls of an external service leave a cluster, or nil if
 // they leave it directly. canLeave is false if the gateway is missing, so that the calls fail.
 func EgressGateway(unit, cluster *intent.Object) (gateway *intent.Gateway, canLeave bool) {
-	if !unit.Spec.(*intent.OutboundSpec).EgressGateway {
+	if !unit.Spec.(*intent.ExternalServiceSpec).EgressGateway {
 		return nil, true
 	}
 	gateway = findEgressGateway(unit, cluster, nil)

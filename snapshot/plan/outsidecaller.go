@@ -30,14 +30,14 @@ type AddressFilter struct {
 type outsidePort struct {
 	number string
 	isHTTP bool
-	users  []string // the request principals of the inbound that exposes it
+	users  []string // the request principals of the service that exposes it
 }
 
-// outsidePorts returns the ports of an inbound that any inbound of its service exposes.
-func outsidePorts(set *state.Set, inbound *intent.Object) (ports []outsidePort) {
-	own := TargetPorts(inbound.Spec.(*intent.InboundSpec).AllPorts())
-	for _, in := range set.InboundsOfService(inbound) {
-		spec := in.Spec.(*intent.InboundSpec)
+// outsidePorts returns the ports of a service intent that any service intent of its service exposes.
+func outsidePorts(st *state.State, svc *intent.Object) (ports []outsidePort) {
+	own := TargetPorts(svc.Spec.(*intent.ServiceSpec).AllPorts())
+	for _, in := range st.IntentsOfService(svc) {
+		spec := in.Spec.(*intent.ServiceSpec)
 		exposures, _ := spec.Exposures()
 		for _, e := range exposures {
 			if number := podPort(&e); slices.Contains(own, number) && !hasPort(ports, number) {
@@ -54,41 +54,41 @@ func hasPort(ports []outsidePort, number string) bool {
 	return slices.ContainsFunc(ports, func(port outsidePort) bool { return port.number == number })
 }
 
-// limitingInbounds returns those of some inbounds that admit only their clients' CIDRs to the port of an exposure.
-func limitingInbounds(set *state.Set, inbounds []*intent.Object, e *intent.Exposure) (out []*intent.Object) {
-	for _, in := range inbounds {
-		if set.RestrictsAddresses(in) && hasPort(outsidePorts(set, in), podPort(e)) {
+// limitingServices returns those of some services that admit only their clients' CIDRs to the port of an exposure.
+func limitingServices(st *state.State, services []*intent.Object, e *intent.Exposure) (out []*intent.Object) {
+	for _, in := range services {
+		if st.RestrictsAddresses(in) && hasPort(outsidePorts(st, in), podPort(e)) {
 			out = append(out, in)
 		}
 	}
 	return out
 }
 
-// checksRemoteIP reports whether the pods of an inbound need the addresses of callers outside the mesh.
-func checksRemoteIP(set *state.Set, inbound *intent.Object) bool {
-	return slices.ContainsFunc(outsidePorts(set, inbound), func(port outsidePort) bool { return port.isHTTP }) && set.RestrictsAddresses(inbound)
+// checksRemoteIP reports whether the pods of a service need the addresses of callers outside the mesh.
+func checksRemoteIP(st *state.State, svc *intent.Object) bool {
+	return slices.ContainsFunc(outsidePorts(st, svc), func(port outsidePort) bool { return port.isHTTP }) && st.RestrictsAddresses(svc)
 }
 
 // guardListener closes or filters a listener as far as the pods can't judge its callers. It
 // returns false if the listener must not exist.
 func guardListener(p *service, x *Ingress, l *Listener, out *report) bool {
 	if l.Port.Protocol.IsHTTP() {
-		isLimited := p.spec.NeedsOutsideToken() || len(limitingInbounds(p.set, p.podInbounds(), &l.Exposure)) > 0
+		isLimited := p.spec.NeedsOutsideToken() || len(limitingServices(p.state, p.podServices(), &l.Exposure)) > 0
 		if l.IsClosed = isLimited && (p.spec.TLSMode() != intent.TLSMutual || p.inRootNamespace()); l.IsClosed {
-			out.problem(p.inbound.Path, "all requests from outside the mesh are refused: to check cidrs and tokens, the pods need a sidecar, management.tlsType %s, and another namespace than the root namespace of Istio", intent.TLSMutual)
+			out.problem(p.intent.Path, "all requests from outside the mesh are refused: to check cidrs and tokens, the pods need a sidecar, management.tlsType %s, and another namespace than the root namespace of Istio", intent.TLSMutual)
 		}
 		return true
 	}
-	limiting := limitingInbounds(p.set, p.set.InboundsOfService(p.inbound), &l.Exposure)
+	limiting := limitingServices(p.state, p.state.IntentsOfService(p.intent), &l.Exposure)
 	if len(limiting) == 0 {
 		if p.spec.NeedsOutsideToken() {
-			out.problem(p.inbound.Path, "calls from outside the mesh to port %d are refused: they need a token (jwt), and only HTTP has tokens", l.Port.Port)
+			out.problem(p.intent.Path, "calls from outside the mesh to port %d are refused: they need a token (jwt), and only HTTP has tokens", l.Port.Port)
 		}
 		return !p.spec.NeedsOutsideToken()
 	}
 	for _, g := range x.Gateways {
 		if l.IngressPort == intent.IngressServicePort && g.TargetPort(l.Port.Port) == 0 {
-			out.problem(p.inbound.Path, "port %d is not exposed: to check cidrs, a policy needs its targetPort in the Service of gateway %s. Add it to the gateway's tcpPorts in the cluster's record", l.Port.Port, g.Name)
+			out.problem(p.intent.Path, "port %d is not exposed: to check cidrs, a policy needs its targetPort in the Service of gateway %s. Add it to the gateway's tcpPorts in the cluster's record", l.Port.Port, g.Name)
 			return false
 		}
 	}
@@ -96,20 +96,20 @@ func guardListener(p *service, x *Ingress, l *Listener, out *report) bool {
 	return true
 }
 
-// addressFilter returns the addresses from which the clients of some inbounds may connect to a port that is
+// addressFilter returns the addresses from which the clients of some services may connect to a port that is
 // not HTTP. A gateway can't evaluate the conditions of access points: an ALLOW with any
 // admits nobody, and a DENY applies without them.
-func addressFilter(p *service, inbounds []*intent.Object, port string) *AddressFilter {
+func addressFilter(p *service, services []*intent.Object, port string) *AddressFilter {
 	f := &AddressFilter{}
 	covers := func(s Scope) bool { return len(s.operationsAt(port)) > 0 }
 	admits := func(s Scope) bool { return covers(s) && !s.isHTTP && len(s.Conditions) == 0 }
-	for _, in := range inbounds {
-		spec := in.Spec.(*intent.InboundSpec)
-		for _, o := range p.set.ClientsWithCIDRs(in.Path) {
-			c := NewClient(p.set, o)
+	for _, in := range services {
+		spec := in.Spec.(*intent.ServiceSpec)
+		for _, o := range p.state.ClientsWithCIDRs(in.Path) {
+			c := NewClient(p.state, o)
 			allow, deny := c.SplitByAction()
 			isAllowed := !p.spec.NeedsOutsideToken()
-			if p.set.RestrictsClient(o) {
+			if p.state.RestrictsClient(o) {
 				isAllowed = slices.ContainsFunc(mergedScopes(spec, allow, nil), admits)
 			}
 			if isAllowed {
@@ -143,7 +143,7 @@ func outsideRules(p *service, c *Client, action intent.Action, scopes []Scope) [
 	if len(c.Spec.CIDRs) == 0 {
 		return nil
 	}
-	ports := slices.DeleteFunc(outsidePorts(p.set, p.inbound), func(port outsidePort) bool { return !port.isHTTP })
+	ports := slices.DeleteFunc(outsidePorts(p.state, p.intent), func(port outsidePort) bool { return !port.isHTTP })
 	var kept []Scope
 	for _, s := range scopes {
 		s.Conditions = append([]intent.Condition{{Key: remoteIPKey, Values: sorted.Unique(c.Spec.CIDRs)}}, s.Conditions...)
@@ -158,7 +158,7 @@ func outsideRules(p *service, c *Client, action intent.Action, scopes []Scope) [
 			}
 			part := s
 			part.Operations = atGatewayPort(p, port.number, matching)
-			if !p.set.RestrictsClient(p.set.Get(c.Path)) {
+			if !p.state.RestrictsClient(p.state.Get(c.Path)) {
 				part.Users = port.users
 			}
 			kept = append(kept, part)
@@ -203,22 +203,22 @@ func ingressPolicies(p *service, x *Ingress, out *report) []Policy {
 		return nil
 	}
 	if p.spec.TLSMode() != intent.TLSMutual {
-		out.problem(p.inbound.Path, "ingress gateways are recognized by their mutual TLS identity, and with management.tlsType %s they have none: calls from outside the mesh are refused. Use MUTUAL, or set authorization to open", p.spec.TLSMode())
+		out.problem(p.intent.Path, "ingress gateways are recognized by their mutual TLS identity, and with management.tlsType %s they have none: calls from outside the mesh are refused. Use MUTUAL, or set authorization to open", p.spec.TLSMode())
 	}
 	var scopes []Scope
 	var ports []string // that need no token
 	for _, l := range x.Listeners {
-		limiting, users := limitingInbounds(p.set, p.podInbounds(), &l.Exposure), ingressUsers(p.spec)
-		if p.spec.IsAudited() && p.set.ListsAddresses(p.inbound) {
-			limiting = append(limiting, p.inbound)
+		limiting, users := limitingServices(p.state, p.podServices(), &l.Exposure), ingressUsers(p.spec)
+		if p.spec.IsAudited() && p.state.ListsAddresses(p.intent) {
+			limiting = append(limiting, p.intent)
 		}
 		switch port := podPort(&l.Exposure); {
 		case !l.Port.Protocol.IsHTTP():
 			ports = append(ports, port)
 		case len(limiting) > 0:
 			for _, other := range limiting {
-				if other.Path != p.inbound.Path && (!intent.IsSameService(other, p.inbound) || other.Spec.(*intent.InboundSpec).ExternalSupport) {
-					out.problem(p.inbound.Path, "%s exposes port %s of the same pods, which can't tell the two apart: only clients with cidrs may call from outside the mesh, and those of either may call both. Limit them by access points", other.Path, port)
+				if other.Path != p.intent.Path && (!intent.IsSameService(other, p.intent) || other.Spec.(*intent.ServiceSpec).ExternalSupport) {
+					out.problem(p.intent.Path, "%s exposes port %s of the same pods, which can't tell the two apart: only clients with cidrs may call from outside the mesh, and those of either may call both. Limit them by access points", other.Path, port)
 				}
 			}
 		case len(users) > 0:
@@ -233,13 +233,13 @@ func ingressPolicies(p *service, x *Ingress, out *report) []Policy {
 	if len(scopes) == 0 {
 		return nil
 	}
-	return []Policy{{Kind: IngressPolicy, Owner: p.inbound.Path, Action: intent.Allow, Rules: []AccessRule{{ingressCallers(p), scopes}}}}
+	return []Policy{{Kind: IngressPolicy, Owner: p.intent.Path, Action: intent.Allow, Rules: []AccessRule{{ingressCallers(p), scopes}}}}
 }
 
 // ingressUsers returns the request principals that may call from outside the mesh:
 // every user of the issuers that the service accepts. It is empty when the service
 // does not accept tokens.
-func ingressUsers(spec *intent.InboundSpec) []string {
+func ingressUsers(spec *intent.ServiceSpec) []string {
 	var out []string
 	for _, rule := range spec.JWT {
 		out = append(out, rule.Issuer+"/*")
@@ -250,11 +250,11 @@ func ingressUsers(spec *intent.InboundSpec) []string {
 // callsOnlyThroughIngress reports whether a client can't connect to the pods itself: it runs outside the
 // mesh, and they require mutual TLS. Workloads of the mesh are not this client, whatever their address.
 func (p *service) callsOnlyThroughIngress(c *Client) bool {
-	return p.spec.TLSMode() == intent.TLSMutual && p.set.IsOutsideClient(p.set.Get(c.Path))
+	return p.spec.TLSMode() == intent.TLSMutual && p.state.IsOutsideClient(p.state.Get(c.Path))
 }
 
 // gatewayConditions returns the conditions under which gateways pass calls to a listener on to the
-// inbound. isRefused is true if they pass none.
+// service. isRefused is true if they pass none.
 func gatewayConditions(p *service, l *Listener) (conditions []intent.Condition, isRefused bool) {
 	if f := l.Addresses; f != nil {
 		return []intent.Condition{{Key: remoteIPKey, Values: f.Allowed, NotValues: f.Denied}}, len(f.Allowed) == 0
@@ -276,7 +276,7 @@ func gatewayConditions(p *service, l *Listener) (conditions []intent.Condition, 
 }
 
 // IsIngressClient reports whether all calls of a client are among those from outside the mesh.
-func IsIngressClient(set *state.Set, client *intent.Object) bool {
-	inbound := set.Get(client.Path.Inbound())
-	return set.IsOutsideClient(client) && len(outsidePorts(set, inbound)) > 0 && intent.ServiceSpec(set.InboundsOfService(inbound)).TLSMode() == intent.TLSMutual
+func IsIngressClient(st *state.State, client *intent.Object) bool {
+	svc := st.Get(client.Path.Service())
+	return st.IsOutsideClient(client) && len(outsidePorts(st, svc)) > 0 && intent.MergeServiceSpecs(st.IntentsOfService(svc)).TLSMode() == intent.TLSMutual
 }

@@ -25,9 +25,9 @@ const (
 func (p Parts) Has(part Parts) bool { return p&part != 0 }
 
 // PartsOn returns the parts that a unit has on one of its [UnitClusters].
-func PartsOn(set *state.Set, unit, cluster *intent.Object) Parts {
-	if unit.Kind() == intent.KindInbound {
-		if _, isServer := slices.BinarySearch(set.ServerClusters(unit), cluster.Path); isServer {
+func PartsOn(st *state.State, unit, cluster *intent.Object) Parts {
+	if unit.Kind() == intent.KindService {
+		if _, isServer := slices.BinarySearch(st.ServerClusters(unit), cluster.Path); isServer {
 			return AllParts
 		}
 	}

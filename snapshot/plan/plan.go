@@ -17,7 +17,7 @@ type Unit struct {
 	Problems []Problem // in no order, and possibly repeated
 
 	Group      *Group
-	Service    *Service // of the inbounds that describe one service, only the first has it
+	Service    *Service // of the service intents that describe one service, only the first has it
 	Inbound    *Inbound
 	External   *ExternalService
 	RawObjects []RawObject
@@ -34,18 +34,18 @@ type Source struct {
 func sourceOf(o *intent.Object) Source { return Source{Path: o.Path, CreatedAt: o.Metadata.CreatedAt} }
 
 // Build returns the plan of a unit for one of its [UnitClusters].
-func Build(set *state.Set, unit, cluster *intent.Object) *Unit {
-	return BuildParts(set, unit, cluster, AllParts)
+func Build(st *state.State, unit, cluster *intent.Object) *Unit {
+	return BuildParts(st, unit, cluster, AllParts)
 }
 
 // BuildParts is like [Build] for some parts of the unit.
-func BuildParts(set *state.Set, unit, cluster *intent.Object, parts Parts) *Unit {
+func BuildParts(st *state.State, unit, cluster *intent.Object, parts Parts) *Unit {
 	u := &Unit{Source: sourceOf(unit), Cluster: newCluster(cluster)}
-	if !parts.Has(PartsOn(set, unit, cluster)) {
+	if !parts.Has(PartsOn(st, unit, cluster)) {
 		return u
 	}
 	out := &report{}
-	for _, c := range set.LostConflicts(unit, cluster.Path) {
+	for _, c := range st.LostConflicts(unit, cluster.Path) {
 		if parts.Has(RoutingPart) {
 			out.problems = append(out.problems, ConflictProblem(unit.Path, &c))
 		}
@@ -56,32 +56,32 @@ func BuildParts(set *state.Set, unit, cluster *intent.Object, parts Parts) *Unit
 	}
 	switch unit.Spec.(type) {
 	case *intent.GroupSpec:
-		u.Group = planGroup(set, unit, cluster, out)
-	case *intent.OutboundSpec:
-		u.External = planExternalService(set, unit, cluster, out)
+		u.Group = planGroup(st, unit, cluster, out)
+	case *intent.ExternalServiceSpec:
+		u.External = planExternalService(st, unit, cluster, out)
 	case *intent.IstioResourceSpec:
-		raw := IstioResource(set, unit)
-		if set.IsLeftOut(unit, state.PolicyNamePart, cluster.Path) {
+		raw := IstioResource(st, unit)
+		if st.IsLeftOut(unit, state.PolicyNamePart, cluster.Path) {
 			raw.GeneratedName = naming.Object(unit.Path, naming.Main)
 		}
 		u.RawObjects = []RawObject{raw}
 	case *intent.GeneratorResultSpec:
 		u.RawObjects = GeneratedObjects(unit)
 		for i := range u.RawObjects {
-			u.RawObjects[i].Owner = set.OwnerOf(unit, u.RawObjects[i].Object)
+			u.RawObjects[i].Owner = st.OwnerOf(unit, u.RawObjects[i].Object)
 		}
-	case *intent.RetentionSpec:
-		u.Retained = planRetention(set, unit, cluster)
+	case *intent.DrainingRouteSpec:
+		u.Retained = planDrainingRoute(st, unit, cluster)
 	default:
 		var p *service
 		if parts.Has(RoutingPart) {
-			p = newService(set, unit, cluster, out)
+			p = newService(st, unit, cluster, out)
 			u.Service = planService(p, out)
 		} else {
-			p = newServiceWithoutEndpoints(set, unit, cluster, nil)
+			p = newServiceWithoutEndpoints(st, unit, cluster, nil)
 		}
-		u.Inbound = planInbound(p.ofInbound(), parts, out)
-		if len(p.inbounds) > 1 { // the others report their own problems
+		u.Inbound = planInbound(p.ofIntent(), parts, out)
+		if len(p.intents) > 1 { // the others report their own problems
 			out.problems = slices.DeleteFunc(out.problems, func(problem Problem) bool { return !problem.Intent.IsWithin(unit.Path) })
 		}
 	}

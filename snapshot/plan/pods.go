@@ -9,10 +9,10 @@ import (
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
 
-// Several inbounds of one namespace may select the same pods. Istio applies policies
+// Several service intents of one namespace may select the same pods. Istio applies policies
 // to pods, not to services: it adds up the AuthorizationPolicies of all these
-// inbounds, and uses the oldest of their PeerAuthentications. So each inbound's
-// AuthorizationPolicies are limited to its own ports, and all these inbounds have
+// service intents, and uses the oldest of their PeerAuthentications. So each service intent's
+// AuthorizationPolicies are limited to its own ports, and all these service intents have
 // the same PeerAuthentication.
 
 // Pods are the pods of a service on this cluster, with all their known ports.
@@ -20,13 +20,13 @@ type Pods struct {
 	Namespace    string
 	Labels       map[string]string
 	Ports        []string // to which the service leads
-	ForeignPorts []string // to which only other inbounds lead
+	ForeignPorts []string // to which only other services lead
 }
 
 func newPods(p *service) Pods {
 	pods := Pods{Namespace: p.Namespace, Labels: Labels(p.spec.AppLabel), Ports: TargetPorts(p.Ports)}
 	for _, other := range p.overlapping {
-		pods.ForeignPorts = append(pods.ForeignPorts, TargetPorts(other.Spec.(*intent.InboundSpec).AllPorts())...)
+		pods.ForeignPorts = append(pods.ForeignPorts, TargetPorts(other.Spec.(*intent.ServiceSpec).AllPorts())...)
 	}
 	pods.ForeignPorts = without(sorted.Unique(pods.ForeignPorts), pods.Ports)
 	return pods
@@ -43,20 +43,20 @@ func without(ports, others []string) []string {
 	return slices.DeleteFunc(slices.Clone(ports), func(port string) bool { return slices.Contains(others, port) })
 }
 
-// overlappingInbounds lists the other inbounds that select the same pods on a cluster.
-func overlappingInbounds(set *state.Set, inbound *intent.Object, cluster intent.Path) []*intent.Object {
+// overlappingServices lists the other services that select the same pods on a cluster.
+func overlappingServices(st *state.State, svc *intent.Object, cluster intent.Path) []*intent.Object {
 	var out []*intent.Object
-	for other := range set.InboundsWithSamePods(inbound) {
-		if _, ok := slices.BinarySearch(set.ServerClusters(other), cluster); ok {
+	for other := range st.ServicesWithSamePods(svc) {
+		if _, ok := slices.BinarySearch(st.ServerClusters(other), cluster); ok {
 			out = append(out, other)
 		}
 	}
 	return out
 }
 
-// podInbounds returns all inbounds that select the service's pods on this cluster.
-func (p *service) podInbounds() []*intent.Object {
-	return append([]*intent.Object{p.inbound}, p.overlapping...)
+// podServices returns all service intents that select the service's pods on this cluster.
+func (p *service) podServices() []*intent.Object {
+	return append([]*intent.Object{p.intent}, p.overlapping...)
 }
 
 // inRootNamespace reports whether the service runs in the root namespace of Istio on
@@ -64,10 +64,10 @@ func (p *service) podInbounds() []*intent.Object {
 // generated: it would affect other workloads.
 func (p *service) inRootNamespace() bool { return p.Namespace == RootNamespace(p.clusterSpec) }
 
-// hasAccessPoint reports whether any inbound of the pods has such an access point.
+// hasAccessPoint reports whether any service of the pods has such an access point.
 func (p *service) hasAccessPoint(is func(*intent.AccessPointSpec) bool) bool {
-	for _, in := range p.podInbounds() {
-		for o := range p.set.List(intent.KindAccessPoint, in.Path) {
+	for _, in := range p.podServices() {
+		for o := range p.state.List(intent.KindAccessPoint, in.Path) {
 			if is(o.Spec.(*intent.AccessPointSpec)) {
 				return true
 			}
@@ -76,10 +76,10 @@ func (p *service) hasAccessPoint(is func(*intent.AccessPointSpec) bool) bool {
 	return false
 }
 
-// restrictToOwnPorts takes the ports of other inbounds out of the scopes of a client. ALLOW
+// restrictToOwnPorts takes the ports of other service intents out of the scopes of a client. ALLOW
 // applies to the service's own ports, and to ports that the access point names and
-// no other inbound has. DENY applies to all ports except those of other inbounds.
-// Without other inbounds on the same pods, the scopes stay as they are.
+// no other service intent has. DENY applies to all ports except those of other service intents.
+// Without other service intents on the same pods, the scopes stay as they are.
 func restrictToOwnPorts(p *service, action intent.Action, c *Client, scopes []Scope, out *report) []Scope {
 	if len(p.overlapping) == 0 || action == intent.Deny && len(p.Pods.ForeignPorts) == 0 {
 		return scopes

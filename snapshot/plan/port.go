@@ -19,9 +19,9 @@ func TargetPorts(ports []intent.ServicePort) []string {
 	return sorted.Unique(out)
 }
 
-// CommonPorts returns the ports that another inbound has, too.
+// CommonPorts returns the ports that another service has, too.
 func CommonPorts(ports []string, other *intent.Object) []string {
-	theirs := TargetPorts(other.Spec.(*intent.InboundSpec).AllPorts())
+	theirs := TargetPorts(other.Spec.(*intent.ServiceSpec).AllPorts())
 	return slices.DeleteFunc(slices.Clone(ports), func(port string) bool { return !slices.Contains(theirs, port) })
 }
 

@@ -21,9 +21,9 @@ type RawObject struct {
 }
 
 // IstioResource returns the object of an Istio resource.
-func IstioResource(set *state.Set, unit *intent.Object) RawObject {
+func IstioResource(st *state.State, unit *intent.Object) RawObject {
 	return RawObject{
-		Object: &unit.Spec.(*intent.IstioResourceSpec).Resource, Namespace: set.ResourceNamespace(unit),
+		Object: &unit.Spec.(*intent.IstioResourceSpec).Resource, Namespace: st.ResourceNamespace(unit),
 		CreatedAt: unit.Metadata.CreatedAt, Author: unit.Path, Origins: []intent.Path{unit.Path},
 	}
 }

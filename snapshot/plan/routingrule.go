@@ -17,21 +17,21 @@ type RoutingRule struct {
 }
 
 // namesClient reports whether a match block of the rule names a client. Names are those below the rule's
-// own inbound: another inbound of the service may have a client of the same name.
+// own service intent: another service intent of the service may have a client of the same name.
 func (r RoutingRule) namesClient(m routing.Match, c *Client) bool {
-	return c.Path.Inbound() == r.Path.Inbound() && slices.Contains(m.Clients, c.Path.Name())
+	return c.Path.Service() == r.Path.Service() && slices.Contains(m.Clients, c.Path.Name())
 }
 
 // defaultRule sends every call to the whole service.
 var defaultRule = RoutingRule{Spec: &intent.RoutingRuleSpec{}}
 
-// RoutingRules lists the routing rules of a service's inbounds in the order in which proxies try them:
+// RoutingRules lists the routing rules of a service's service intents in the order in which proxies try them:
 // by priority (highest first), then by specificity (most specific first), then by
 // name.
-func RoutingRules(set *state.Set, inbounds []*intent.Object) []RoutingRule {
+func RoutingRules(st *state.State, services []*intent.Object) []RoutingRule {
 	var out []RoutingRule
-	for _, in := range inbounds {
-		for o := range set.RoutingRules(in.Path) {
+	for _, in := range services {
+		for o := range st.RoutingRules(in.Path) {
 			out = append(out, RoutingRule{o.Path, o.Spec.(*intent.RoutingRuleSpec)})
 		}
 	}

@@ -44,14 +44,14 @@ func portScopes(ports []string) []Scope {
 }
 
 // AccessPointProblems lists the parts of an access point that the ports of a service can't enforce.
-func AccessPointProblems(service *intent.InboundSpec, ap AccessPoint) []Problem {
+func AccessPointProblems(service *intent.ServiceSpec, ap AccessPoint) []Problem {
 	var out report
 	mergedScopes(service, []AccessPoint{ap}, &out)
 	return out.problems
 }
 
 // mergedScopes returns the scopes of access points that have the same action.
-func mergedScopes(service *intent.InboundSpec, points []AccessPoint, out *report) []Scope {
+func mergedScopes(service *intent.ServiceSpec, points []AccessPoint, out *report) []Scope {
 	var scopes []Scope
 	for _, ap := range points {
 		if ap.Spec.Action == intent.Deny {
@@ -91,7 +91,7 @@ func mergeScopes(scopes []Scope) []Scope {
 // have conditions on HTTP requests. If the intent names a TCP port, methods and
 // paths are left out there. End users and request conditions are never left out, so
 // an access point that has them allows nothing on TCP ports.
-func allowScopes(service *intent.InboundSpec, ap *AccessPoint, out *report) []Scope {
+func allowScopes(service *intent.ServiceSpec, ap *AccessPoint, out *report) []Scope {
 	ports := WorkloadPorts(service, ap.Spec)
 	methods, paths := HTTPLimits(ap.Spec)
 	limited, needsHTTP := len(methods)+len(paths) > 0, ap.Spec.NeedsHTTP()
@@ -125,7 +125,7 @@ func allowScopes(service *intent.InboundSpec, ap *AccessPoint, out *report) []Sc
 // HTTP conditions of a DENY rule, and so denies every call. This access point
 // does so on TCP ports that the intent names, and on a service with only TCP
 // ports. On other TCP ports it has no effect.
-func denyScopes(service *intent.InboundSpec, ap *AccessPoint, out *report) []Scope {
+func denyScopes(service *intent.ServiceSpec, ap *AccessPoint, out *report) []Scope {
 	ports := WorkloadPorts(service, ap.Spec)
 	methods, paths := HTTPLimits(ap.Spec)
 	limited, needsHTTP := len(methods)+len(paths) > 0, ap.Spec.NeedsHTTP()
@@ -282,7 +282,7 @@ type AccessPointPorts struct{ HTTP, TCP []string }
 // WorkloadPorts returns the workload's ports for the ports of an access point. A port of
 // the service stands for its target port, any other for itself. A port that the
 // service does not have counts as HTTP if the service has an HTTP port.
-func WorkloadPorts(service *intent.InboundSpec, ap *intent.AccessPointSpec) AccessPointPorts {
+func WorkloadPorts(service *intent.ServiceSpec, ap *intent.AccessPointSpec) AccessPointPorts {
 	var out AccessPointPorts
 	if len(ap.Ports) == 0 {
 		return out
@@ -310,7 +310,7 @@ func WorkloadPorts(service *intent.InboundSpec, ap *intent.AccessPointSpec) Acce
 }
 
 // tcpPorts returns the workload's ports on which the proxy does not parse HTTP.
-func tcpPorts(service *intent.InboundSpec) []string {
+func tcpPorts(service *intent.ServiceSpec) []string {
 	var out []string
 	for _, port := range service.AllPorts() {
 		if !port.Protocol.IsHTTP() {

@@ -9,8 +9,8 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// A Service is a service as one cluster sees it. Several inbounds may describe one service,
-// see [state.Set.InboundsOfService]: it has the ports, clients and routing rules of them all.
+// A Service is a service as one cluster sees it. Several service intents may describe one service,
+// see [state.State.IntentsOfService]: it has the ports, clients and routing rules of them all.
 type Service struct {
 	Source
 	Name, Namespace string
@@ -21,7 +21,7 @@ type Service struct {
 	Pods            Pods
 	Identities      []Identity  // of its pods on the clusters in scope, if known
 	IPFamilies      IPFamilies  // of this cluster
-	NameConflict    intent.Path // another inbound on this cluster whose service has the same Kubernetes name
+	NameConflict    intent.Path // another service intent on this cluster whose service has the same Kubernetes name
 
 	IsLocal    bool // it runs on this cluster
 	IsInMesh   bool
@@ -73,19 +73,19 @@ func (s *Service) HasOnlyTLSPorts() bool {
 type service struct {
 	Service
 
-	set         *state.Set
-	inbound     *intent.Object
-	inbounds    []*intent.Object    // that describe the service, in path order
-	overlapping []*intent.Object    // other inbounds on this cluster that select the same pods, in path order
-	spec        *intent.InboundSpec // the merged spec of the inbounds
+	state       *state.State
+	intent      *intent.Object
+	intents     []*intent.Object    // that describe the service, in path order
+	overlapping []*intent.Object    // other services on this cluster that select the same pods, in path order
+	spec        *intent.ServiceSpec // the merged spec of the services
 	cluster     *intent.Object
 	clusterSpec *intent.ClusterSpec
 
-	reach     state.Reach
-	servers   []intent.Path // that are in scope for callers on this cluster
-	reachable []Endpoint    // for per-cluster names: it also has those without a weight
+	visibility state.Visibility
+	servers    []intent.Path // that are in scope for callers on this cluster
+	reachable  []Endpoint    // for per-cluster names: it also has those without a weight
 
-	clients          []Client      // in the order of their inbounds, then in path order
+	clients          []Client      // in the order of their services, then in path order
 	rules            []RoutingRule // in the order in which proxies try them
 	statedKeepalive  *routing.TCPKeepalive
 	hasRemoteClients bool // sidecars on other clusters reach the service on this one
@@ -94,13 +94,13 @@ type service struct {
 	isFormer bool // the app has left this cluster, and the plan is only for the calls that still arrive
 }
 
-// newService finds the clients and the endpoints of an inbound's service. It leaves out
+// newService finds the clients and the endpoints of a service intent's service. It leaves out
 // missing parts, such as the address of another cluster's gateway, and reports them.
-func newService(set *state.Set, inbound, cluster *intent.Object, out *report) *service {
-	p := newServiceWithoutEndpoints(set, inbound, cluster, out)
+func newService(st *state.State, svc, cluster *intent.Object, out *report) *service {
+	p := newServiceWithoutEndpoints(st, svc, cluster, out)
 	switch {
-	case len(set.ServerClusters(inbound)) == 0:
-		out.problem(inbound.Path, "the service runs on no cluster: add app %s to the placements of its group", p.spec.App)
+	case len(st.ServerClusters(svc)) == 0:
+		out.problem(svc.Path, "the service runs on no cluster: add app %s to the placements of its group", p.spec.App)
 	case len(p.servers) == 0:
 		reportEmptyScope(p, out)
 	case !p.IsInMesh:
@@ -112,17 +112,17 @@ func newService(set *state.Set, inbound, cluster *intent.Object, out *report) *s
 	case p.IsLocal && p.hasSpanningIngress():
 		findEndpoints(p, nil) // an ingress works without the other clusters
 	}
-	if account := serviceAccountOf(set, inbound.Path.Group(), p.spec.App); account != "" && p.needsServerIdentities() {
-		p.Identities = identities(trustDomains(set, p.servers), []string{p.Namespace}, account)
+	if account := serviceAccountOf(st, svc.Path.Group(), p.spec.App); account != "" && p.needsServerIdentities() {
+		p.Identities = identities(trustDomains(st, p.servers), []string{p.Namespace}, account)
 	}
 	return p
 }
 
 // newServiceWithoutEndpoints returns as much of a service as the policies of its pods depend on.
-func newServiceWithoutEndpoints(set *state.Set, inbound, cluster *intent.Object, out *report) *service {
-	p := describeService(set, inbound, cluster)
+func newServiceWithoutEndpoints(st *state.State, svc, cluster *intent.Object, out *report) *service {
+	p := describeService(st, svc, cluster)
 	if p.IsLocal {
-		p.overlapping = overlappingInbounds(set, inbound, cluster.Path)
+		p.overlapping = overlappingServices(st, svc, cluster.Path)
 		p.Pods = newPods(p)
 	}
 	if p.IsInMesh && len(p.servers) > 0 {
@@ -134,27 +134,27 @@ func newServiceWithoutEndpoints(set *state.Set, inbound, cluster *intent.Object,
 	return p
 }
 
-// newFormerService is like newService for a cluster on which a retention keeps the service. The callers on
+// newFormerService is like newService for a cluster on which a draining route keeps the service. The callers on
 // that cluster are not in the plan: they follow the app.
-func newFormerService(set *state.Set, inbound, cluster *intent.Object) *service {
-	p := describeService(set, inbound, cluster)
+func newFormerService(st *state.State, svc, cluster *intent.Object) *service {
+	p := describeService(st, svc, cluster)
 	p.IsLocal, p.isFormer, p.Callers = true, true, nil
-	p.overlapping = slices.Collect(set.InboundsWithSamePods(inbound))
+	p.overlapping = slices.Collect(st.ServicesWithSamePods(svc))
 	p.Pods = newPods(p)
 	findEastWestGateway(p, nil)
 	return p
 }
 
 // describeService returns a service with its ports, clients and routing rules.
-func describeService(set *state.Set, inbound, cluster *intent.Object) *service {
-	inbounds := set.InboundsOfService(inbound)
-	spec, reach := intent.ServiceSpec(inbounds), set.Reach(inbound)
+func describeService(st *state.State, svc, cluster *intent.Object) *service {
+	services := st.IntentsOfService(svc)
+	spec, visibility := intent.MergeServiceSpecs(services), st.Visibility(svc)
 	p := &service{
-		set: set, inbound: inbound, inbounds: inbounds, spec: spec, cluster: cluster, clusterSpec: cluster.Spec.(*intent.ClusterSpec),
-		reach: reach, servers: reach.ServersFor(cluster.Path),
+		state: st, intent: svc, intents: services, spec: spec, cluster: cluster, clusterSpec: cluster.Spec.(*intent.ClusterSpec),
+		visibility: visibility, servers: visibility.ServersFor(cluster.Path),
 	}
 	p.Service = Service{
-		Source: sourceOf(inbound), Name: spec.ServiceName, Namespace: set.Namespace(inbound.Path), Host: set.Host(inbound),
+		Source: sourceOf(svc), Name: spec.ServiceName, Namespace: st.Namespace(svc.Path), Host: st.Host(svc),
 		Ports: spec.AllPorts(), IPFamilies: clusterIPFamilies(cluster), TLSMode: spec.TLSMode(),
 		IsLocal: p.runsOn(cluster.Path), IsInMesh: spec.IsInMesh(), IsHeadless: spec.Headless, IsHTTP: spec.IsHTTP(),
 	}
@@ -167,23 +167,23 @@ func describeService(set *state.Set, inbound, cluster *intent.Object) *service {
 		}
 	}
 	p.Locality.Mode = cmp.Or(p.Locality.Mode, "local-first")
-	for _, in := range inbounds {
-		for o := range set.List(intent.KindClient, in.Path) {
-			c := NewClient(set, o)
-			c.runsHere = set.IsAppOnCluster(intent.ClientGroup(o), c.Spec.App, cluster)
+	for _, in := range services {
+		for o := range st.List(intent.KindClient, in.Path) {
+			c := NewClient(st, o)
+			c.runsHere = st.IsAppOnCluster(intent.ClientGroup(o), c.Spec.App, cluster)
 			p.clients = append(p.clients, c)
 		}
 	}
 	p.Callers = callerNamespaces(p.clients)
-	p.rules = RoutingRules(set, inbounds)
+	p.rules = RoutingRules(st, services)
 	return p
 }
 
 // planService completes a service with its entries and routes. It returns nil unless the
-// service's inbound is the first that describes it; the problems concern all of them.
+// service's service intent is the first that describes it; the problems concern all of them.
 func planService(p *service, out *report) *Service {
 	planRoutes(p, out)
-	if p.inbounds[0].Path != p.inbound.Path || p.isLeftOut(state.ServicePart) {
+	if p.intents[0].Path != p.intent.Path || p.isLeftOut(state.ServicePart) {
 		return nil
 	}
 	if p.Ambient.IsServed() && p.hasRemoteClients {
@@ -193,21 +193,21 @@ func planService(p *service, out *report) *Service {
 		planWaypoint(p)
 	}
 	s := p.Service
-	for _, in := range p.inbounds[1:] {
+	for _, in := range p.intents[1:] {
 		s.Others = append(s.Others, in.Path)
 	}
 	return &s
 }
 
-// isLeftOut reports whether a conflict leaves out a part of the inbound on this cluster.
+// isLeftOut reports whether a conflict leaves out a part of the service on this cluster.
 func (p *service) isLeftOut(part state.Part) bool {
-	return p.set.IsLeftOut(p.inbound, part, p.cluster.Path)
+	return p.state.IsLeftOut(p.intent, part, p.cluster.Path)
 }
 
 // planRoutes adds the entries and the routes that sidecars get.
 func planRoutes(p *service, out *report) {
 	if p.IsInMesh {
-		p.Addresses, p.RoutingRules = virtualAddresses(p.set.VIP(p.Host), p.IPFamilies), rulePaths(p.rules)
+		p.Addresses, p.RoutingRules = virtualAddresses(p.state.VIP(p.Host), p.IPFamilies), rulePaths(p.rules)
 		p.Entries = findEntries(p)
 		for i := range p.Entries {
 			planEntry(p, &p.Entries[i], out)
@@ -223,19 +223,19 @@ func planRoutes(p *service, out *report) {
 	}
 }
 
-// ofInbound returns the service with the ports, clients and exposure of its inbound alone. The
-// others that describe the service count as inbounds with the same pods.
-func (p *service) ofInbound() *service {
-	if len(p.inbounds) == 1 {
+// ofIntent returns the service with the ports, clients and exposure of its service intent alone. The
+// others that describe the service count as service intents with the same pods.
+func (p *service) ofIntent() *service {
+	if len(p.intents) == 1 {
 		return p
 	}
-	own, spec := *p, *p.inbound.Spec.(*intent.InboundSpec)
+	own, spec := *p, *p.intent.Spec.(*intent.ServiceSpec)
 	spec.Management = p.spec.Management // callers use the same TLS mode for all ports
-	own.inbounds, own.spec, own.Ports = []*intent.Object{p.inbound}, &spec, spec.AllPorts()
+	own.intents, own.spec, own.Ports = []*intent.Object{p.intent}, &spec, spec.AllPorts()
 	if own.IsLocal {
 		own.Pods = newPods(&own)
 	}
-	own.clients = slices.DeleteFunc(slices.Clone(p.clients), func(c Client) bool { return c.Path.Inbound() != p.inbound.Path })
+	own.clients = slices.DeleteFunc(slices.Clone(p.clients), func(c Client) bool { return c.Path.Service() != p.intent.Path })
 	return &own
 }
 
@@ -252,11 +252,11 @@ func findEastWestGateway(p *service, out *report) {
 	}
 	if !p.spec.HasSidecar() {
 		p.hasRemoteClients = false
-		out.problem(p.inbound.Path, "clients on other clusters can't reach it: they call with mutual TLS, and with management.sidecarProxy no nothing terminates it")
+		out.problem(p.intent.Path, "clients on other clusters can't reach it: they call with mutual TLS, and with management.sidecarProxy no nothing terminates it")
 		return
 	}
 	if p.EastWestGateway = p.clusterSpec.Gateway(intent.EastWest); p.EastWestGateway == nil {
-		out.problem(p.inbound.Path, "this cluster has no east-west gateway, so clients on other clusters can't reach the service here: add one to the cluster's gateways")
+		out.problem(p.intent.Path, "this cluster has no east-west gateway, so clients on other clusters can't reach the service here: add one to the cluster's gateways")
 		return
 	}
 	retainNames(p)
@@ -271,7 +271,7 @@ func remoteIngressClusters(p *service) []*intent.Object {
 	var out []*intent.Object
 	for _, path := range p.servers {
 		if path != p.cluster.Path {
-			out = append(out, p.set.Get(path))
+			out = append(out, p.state.Get(path))
 		}
 	}
 	return out
@@ -294,26 +294,26 @@ func addRemoteIngresses(p *service, known []Identity) []Identity {
 	return known
 }
 
-// findNameConflict looks for another inbound that concerns this cluster and whose
+// findNameConflict looks for another service intent that concerns this cluster and whose
 // service has the same Kubernetes name. Calls to that name can't be routed then,
 // because they may be meant for the other service.
 func findNameConflict(p *service, out *report) {
 	if p.Alias() == "" {
 		return
 	}
-	switch p.NameConflict = namesake(p.set, p.inbound, p.cluster); {
+	switch p.NameConflict = namesake(p.state, p.intent, p.cluster); {
 	case p.NameConflict == "":
 	case !p.spec.IsInMesh():
-		out.problem(p.inbound.Path, "clients on this cluster can't reach it: %s has a service %s/%s on this cluster, too", p.NameConflict, p.Namespace, p.spec.ServiceName)
+		out.problem(p.intent.Path, "clients on this cluster can't reach it: %s has a service %s/%s on this cluster, too", p.NameConflict, p.Namespace, p.spec.ServiceName)
 	default:
-		out.problem(p.inbound.Path, "clients on this cluster reach it as %s only: %s has a service %s/%s on this cluster, too", p.Host, p.NameConflict, p.Namespace, p.spec.ServiceName)
+		out.problem(p.intent.Path, "clients on this cluster reach it as %s only: %s has a service %s/%s on this cluster, too", p.Host, p.NameConflict, p.Namespace, p.spec.ServiceName)
 	}
 }
 
-// namesake returns an inbound of another service with the same Kubernetes name that concerns a cluster, or "".
-func namesake(set *state.Set, inbound, cluster *intent.Object) intent.Path {
-	for other := range set.InboundsWithSameService(inbound) {
-		if !intent.IsSameService(inbound, other) && Concerns(set, other, cluster) {
+// namesake returns a service intent of another service with the same Kubernetes name that concerns a cluster, or "".
+func namesake(st *state.State, svc, cluster *intent.Object) intent.Path {
+	for other := range st.ServicesWithSameName(svc) {
+		if !intent.IsSameService(svc, other) && Concerns(st, other, cluster) {
 			return other.Path
 		}
 	}
@@ -335,6 +335,6 @@ func namesake(set *state.Set, inbound, cluster *intent.Object) intent.Path {
 // checkHeadless reports the limits of a headless service for callers on this cluster.
 func checkHeadless(p *service, out *report) {
 	if p.IsHeadless && hasRemoteEndpoint(p.Endpoints) {
-		out.problem(p.inbound.Path, "clients can't call a particular instance on another cluster: %s leads to any of them", p.Host)
+		out.problem(p.intent.Path, "clients can't call a particular instance on another cluster: %s leads to any of them", p.Host)
 	}
 }

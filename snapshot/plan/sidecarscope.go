@@ -15,25 +15,25 @@ type SidecarScope struct {
 	Origins        []intent.Path // the groups that ask for it
 }
 
-func planSidecarScope(set *state.Set, group, cluster *intent.Object, out *report) *SidecarScope {
+func planSidecarScope(st *state.State, group, cluster *intent.Object, out *report) *SidecarScope {
 	namespace, root := group.Spec.(*intent.GroupSpec).Namespace, RootNamespace(cluster.Spec.(*intent.ClusterSpec))
 	if namespace == root {
 		out.problem(group.Path, "sidecarScope has no effect here: %s is the root namespace of this cluster, where a Sidecar would hold for the whole mesh: give the group a namespace of its own", root)
 		return nil
 	}
 	var origins []intent.Path
-	for _, g := range set.GroupsInNamespace(namespace, cluster.Path) {
+	for _, g := range st.GroupsInNamespace(namespace, cluster.Path) {
 		if g.Spec.(*intent.GroupSpec).SidecarScope {
 			origins = append(origins, g.Path)
 		}
 	}
-	s := sidecarHosts{set: set, namespace: namespace, cluster: cluster, hosts: []string{root + "/*"}} // the control plane
+	s := sidecarHosts{state: st, namespace: namespace, cluster: cluster, hosts: []string{root + "/*"}} // the control plane
 	s.addServices()
-	s.addOutbounds()
+	s.addExternalServices()
 	scope := &SidecarScope{Hosts: s.hosts, Origins: origins}
-	for o := range set.ResourcesIn("networking.istio.io", "ServiceEntry", namespace) {
-		if Concerns(set, o, cluster) {
-			scope.ServiceEntries = append(scope.ServiceEntries, IstioResource(set, o))
+	for o := range st.ResourcesIn("networking.istio.io", "ServiceEntry", namespace) {
+		if Concerns(st, o, cluster) {
+			scope.ServiceEntries = append(scope.ServiceEntries, IstioResource(st, o))
 		}
 	}
 	return scope
@@ -43,7 +43,7 @@ func planSidecarScope(set *state.Set, group, cluster *intent.Object, out *report
 // Sidecar.egress.hosts: namespace/host, with the namespace of the host's
 // configuration.
 type sidecarHosts struct {
-	set       *state.Set
+	state     *state.State
 	namespace string
 	cluster   *intent.Object
 	hosts     []string
@@ -58,13 +58,13 @@ func (s *sidecarHosts) add(namespace, host string) {
 }
 
 // addServices adds the services of which clients in the namespace are declared. Every
-// host name that an inbound generates must be added here.
+// host name that a service intent generates must be added here.
 func (s *sidecarHosts) addServices() {
 	seen := map[intent.Path]bool{}
-	for _, client := range s.set.ClientsInNamespace(s.namespace, s.cluster.Path) {
-		if in := client.Path.Inbound(); !seen[in] {
+	for _, client := range s.state.ClientsInNamespace(s.namespace, s.cluster.Path) {
+		if in := client.Path.Service(); !seen[in] {
 			seen[in] = true
-			s.addService(s.set.Get(in))
+			s.addService(s.state.Get(in))
 		}
 	}
 }
@@ -72,13 +72,13 @@ func (s *sidecarHosts) addServices() {
 // addService adds the names by which callers on this cluster reach one service: its
 // global name and its Kubernetes name. Where the service does not run, the latter is
 // the [Service.Alias].
-func (s *sidecarHosts) addService(inbound *intent.Object) {
-	servers := s.set.Reach(inbound).ServersFor(s.cluster.Path)
+func (s *sidecarHosts) addService(svc *intent.Object) {
+	servers := s.state.Visibility(svc).ServersFor(s.cluster.Path)
 	if len(servers) == 0 {
 		return
 	}
-	spec, namespace := intent.ServiceSpec(s.set.InboundsOfService(inbound)), s.set.Namespace(inbound.Path)
-	host := s.set.Host(inbound)
+	spec, namespace := intent.MergeServiceSpecs(s.state.IntentsOfService(svc)), s.state.Namespace(svc.Path)
+	host := s.state.Host(svc)
 	kubernetesHost := spec.ServiceName + "." + namespace + ".svc." + s.cluster.Spec.(*intent.ClusterSpec).ClusterDomain
 	if !spec.IsInMesh() { // a Kubernetes Service leads to it on every cluster
 		s.add(namespace, kubernetesHost)
@@ -90,7 +90,7 @@ func (s *sidecarHosts) addService(inbound *intent.Object) {
 	}
 	if isLocal {
 		s.add(namespace, kubernetesHost)
-		if ServedPlane(s.set, inbound, s.cluster) == intent.Ambient {
+		if ServedPlane(s.state, svc, s.cluster) == intent.Ambient {
 			s.add(namespace, "*") // for the Services of its versions
 		}
 		if host != kubernetesHost {
@@ -99,7 +99,7 @@ func (s *sidecarHosts) addService(inbound *intent.Object) {
 		return
 	}
 	s.add(s.namespace, host)
-	if host == kubernetesHost || namesake(s.set, inbound, s.cluster) != "" {
+	if host == kubernetesHost || namesake(s.state, svc, s.cluster) != "" {
 		return
 	}
 	s.add(s.namespace, kubernetesHost)
@@ -108,15 +108,15 @@ func (s *sidecarHosts) addService(inbound *intent.Object) {
 	}
 }
 
-// addOutbounds adds the services outside the mesh that apps in the namespace may call.
+// addExternalServices adds the services outside the mesh that apps in the namespace may call.
 // An egress gateway needs no host of its own: the service's entry leads there.
-func (s *sidecarHosts) addOutbounds() {
-	for _, group := range s.set.GroupsInNamespace(s.namespace, s.cluster.Path) {
-		for o := range s.set.List(intent.KindOutbound, group.Path) {
-			if !Concerns(s.set, o, s.cluster) {
+func (s *sidecarHosts) addExternalServices() {
+	for _, group := range s.state.GroupsInNamespace(s.namespace, s.cluster.Path) {
+		for o := range s.state.List(intent.KindExternalService, group.Path) {
+			if !Concerns(s.state, o, s.cluster) {
 				continue
 			}
-			s.add(s.namespace, o.Spec.(*intent.OutboundSpec).ExternalServiceName)
+			s.add(s.namespace, o.Spec.(*intent.ExternalServiceSpec).ExternalServiceName)
 		}
 	}
 }

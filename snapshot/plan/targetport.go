@@ -29,7 +29,7 @@ func splitPorts(ports []intent.ServicePort, podPorts []string) (matching, others
 
 // denyOperations returns the operations of a DENY rule for some ports of a service's pods. If one of
 // them is unknown, the rule spares only the ports that are known to be others.
-func denyOperations(service *intent.InboundSpec, methods, paths, podPorts []string) []Operation {
+func denyOperations(service *intent.ServiceSpec, methods, paths, podPorts []string) []Operation {
 	denied, others := splitPorts(service.AllPorts(), podPorts)
 	if !slices.ContainsFunc(denied, hasNoTargetPort) {
 		return operations(methods, paths, podPorts, nil)
@@ -39,7 +39,7 @@ func denyOperations(service *intent.InboundSpec, methods, paths, podPorts []stri
 
 // sparedTCPPorts returns the ports that a DENY rule for all HTTP ports leaves out. The number of a TCP
 // port without a targetPort may be that of an unknown HTTP port.
-func sparedTCPPorts(service *intent.InboundSpec) []string {
+func sparedTCPPorts(service *intent.ServiceSpec) []string {
 	tcp, http := splitPorts(service.AllPorts(), tcpPorts(service))
 	if slices.ContainsFunc(http, hasNoTargetPort) {
 		tcp = slices.DeleteFunc(tcp, hasNoTargetPort)
@@ -53,8 +53,8 @@ func sparedTCPPorts(service *intent.InboundSpec) []string {
 func gatewayOperations(p *service, podPorts []string) []Operation {
 	exposed, others := splitPorts(p.Ports, podPorts)
 	for _, in := range p.overlapping {
-		ports := in.Spec.(*intent.InboundSpec).AllPorts()
-		if intent.IsSameService(p.inbound, in) {
+		ports := in.Spec.(*intent.ServiceSpec).AllPorts()
+		if intent.IsSameService(p.intent, in) {
 			_, ports = splitPorts(ports, podPorts)
 		}
 		others = append(others, ports...)
@@ -66,7 +66,7 @@ func gatewayOperations(p *service, podPorts []string) []Operation {
 }
 
 // nonWaypointOperations returns the operations of the DENY rule for callers that go around a waypoint. If
-// a port of the service is unknown, it spares only the ports of other inbounds and the open ones.
+// a port of the service is unknown, it spares only the ports of other service intents and the open ones.
 func nonWaypointOperations(p *service) []Operation {
 	if !slices.ContainsFunc(p.Ports, hasNoTargetPort) {
 		return operations(nil, nil, p.Pods.Ports, nil)
@@ -76,7 +76,7 @@ func nonWaypointOperations(p *service) []Operation {
 
 // OverdeniedPorts returns the ports of a service on which a DENY access point refuses calls only because
 // a targetPort is missing.
-func OverdeniedPorts(service *intent.InboundSpec, ap *intent.AccessPointSpec) []string {
+func OverdeniedPorts(service *intent.ServiceSpec, ap *intent.AccessPointSpec) []string {
 	named := WorkloadPorts(service, ap)
 	meant := append(named.HTTP, named.TCP...)
 	if len(meant) == 0 {

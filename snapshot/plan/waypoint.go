@@ -19,7 +19,7 @@ import (
 type Waypoint struct {
 	Name            string   // "" if the service has none
 	IsUsedByIngress bool     // ingress gateways call it, too
-	Access          []Access // of each inbound of the pods, with the ports of the service
+	Access          []Access // of each service intent of the pods, with the ports of the service
 
 	// Routes has the routing rules as one table that sidecars can share. It may be nil.
 	Routes *RouteTable
@@ -52,43 +52,43 @@ var ztunnelKeys = []string{"source.ip", "source.namespace", "source.principal", 
 // IsL4Condition reports whether ztunnel evaluates conditions with a key.
 func IsL4Condition(key string) bool { return slices.Contains(ztunnelKeys, key) }
 
-// WaypointOf returns the name of the waypoint that an inbound needs on a cluster, or "".
-func WaypointOf(set *state.Set, unit, cluster *intent.Object) string {
-	spec, isInbound := unit.Spec.(*intent.InboundSpec)
-	if !isInbound {
+// WaypointOf returns the name of the waypoint that a service needs on a cluster, or "".
+func WaypointOf(st *state.State, unit, cluster *intent.Object) string {
+	spec, isService := unit.Spec.(*intent.ServiceSpec)
+	if !isService {
 		return ""
 	}
 	group := unit.Path.Group()
-	isNeeded := ServedPlane(set, unit, cluster).HasZtunnel() && set.IsAppOnCluster(group, spec.App, cluster) &&
-		slices.ContainsFunc(append(overlappingInbounds(set, unit, cluster.Path), unit), func(o *intent.Object) bool { return NeedsL7(set, o) })
+	isNeeded := ServedPlane(st, unit, cluster).HasZtunnel() && st.IsAppOnCluster(group, spec.App, cluster) &&
+		slices.ContainsFunc(append(overlappingServices(st, unit, cluster.Path), unit), func(o *intent.Object) bool { return NeedsL7(st, o) })
 	if !isNeeded {
 		return ""
 	}
 	return naming.Object(group, naming.Waypoint)
 }
 
-// NeedsL7 reports whether an inbound asks for anything that only Envoy can do.
-func NeedsL7(set *state.Set, inbound *intent.Object) bool {
-	spec := inbound.Spec.(*intent.InboundSpec)
+// NeedsL7 reports whether a service asks for anything that only Envoy can do.
+func NeedsL7(st *state.State, svc *intent.Object) bool {
+	spec := svc.Spec.(*intent.ServiceSpec)
 	if t := spec.TrafficPolicy; len(spec.JWT) > 0 || spec.TLSMode() == intent.TLSSimple || t != nil && (t.LoadBalancing != nil || t.CircuitBreaking != nil) {
 		return true
 	}
-	if checksRemoteIP(set, inbound) {
+	if checksRemoteIP(st, svc) {
 		return true
 	}
-	for range set.RoutingRules(inbound.Path) {
+	for range st.RoutingRules(svc.Path) {
 		return true
 	}
-	for o := range set.List(intent.KindAccessPoint, inbound.Path) {
+	for o := range st.List(intent.KindAccessPoint, svc.Path) {
 		if isL7(o.Spec.(*intent.AccessPointSpec), spec) {
-			return intent.RestrictsCallers(inbound)
+			return intent.RestrictsCallers(svc)
 		}
 	}
 	return false
 }
 
 // isL7 reports whether ztunnel can't enforce an access point of a service.
-func isL7(ap *intent.AccessPointSpec, service *intent.InboundSpec) bool {
+func isL7(ap *intent.AccessPointSpec, service *intent.ServiceSpec) bool {
 	methods, paths := HTTPLimits(ap)
 	return service.IsHTTP() && len(methods)+len(paths)+len(ap.Users) > 0 ||
 		slices.ContainsFunc(ap.When, func(c intent.Condition) bool { return !IsL4Condition(c.Key) })
@@ -96,19 +96,19 @@ func isL7(ap *intent.AccessPointSpec, service *intent.InboundSpec) bool {
 
 // checksTokens reports whether calls to the pods must have their tokens checked.
 func (p *service) checksTokens() bool {
-	return slices.ContainsFunc(p.podInbounds(), func(o *intent.Object) bool { return len(o.Spec.(*intent.InboundSpec).JWT) > 0 })
+	return slices.ContainsFunc(p.podServices(), func(o *intent.Object) bool { return len(o.Spec.(*intent.ServiceSpec).JWT) > 0 })
 }
 
-// waypointIdentity returns the identity of the waypoint of an inbound in the service's namespace.
-func waypointIdentity(p *service, inbound *intent.Object) Identity {
-	return Identity{p.clusterSpec.TrustDomain, p.Namespace, naming.Object(inbound.Path.Group(), naming.Waypoint)}
+// waypointIdentity returns the identity of the waypoint of a service intent in the service's namespace.
+func waypointIdentity(p *service, svc *intent.Object) Identity {
+	return Identity{p.clusterSpec.TrustDomain, p.Namespace, naming.Object(svc.Path.Group(), naming.Waypoint)}
 }
 
 // ingressUsesWaypoint reports whether ingress gateways call the waypoint. They route by themselves, so
 // they need it only for tokens and the addresses of callers.
 func ingressUsesWaypoint(p *service) bool {
 	return p.Ambient.Waypoint.Name != "" &&
-		(p.checksTokens() || slices.ContainsFunc(p.podInbounds(), func(o *intent.Object) bool { return checksRemoteIP(p.set, o) }))
+		(p.checksTokens() || slices.ContainsFunc(p.podServices(), func(o *intent.Object) bool { return checksRemoteIP(p.state, o) }))
 }
 
 // planWaypoint adds the access and the routes to the waypoint of a service.
@@ -132,7 +132,7 @@ func planWaypoint(p *service) {
 	}
 }
 
-// waypointAccess gives the waypoint the access of all inbounds of the pods, as a sidecar has it.
+// waypointAccess gives the waypoint the access of all service intents of the pods, as a sidecar has it.
 // Otherwise an open service would be a way around a closed one with the same pods. access.go
 // makes that access of the clients and their access points.
 func waypointAccess(p *service) (all []Access) {
@@ -141,8 +141,8 @@ func waypointAccess(p *service) (all []Access) {
 		target := strconv.Itoa(port.PodPort())
 		ports[target] = append(ports[target], strconv.Itoa(port.Port))
 	}
-	for _, in := range p.podInbounds() {
-		atPods := SidecarAccess(p.set, in, p.cluster).Inbound.Access
+	for _, in := range p.podServices() {
+		atPods := SidecarAccess(p.state, in, p.cluster).Inbound.Access
 		access := Access{Inbound: in.Path, JWT: atPods.JWT}
 		for _, policy := range atPods.Policies {
 			if policy.Rules = ports.translateRules(policy.Rules); len(policy.Rules) > 0 || policy.Action == intent.Allow {
@@ -212,7 +212,7 @@ func (s servicePorts) leadingTo(podPorts []string) (out []string) {
 // can't judge.
 func accessBehindWaypoint(p *service, access Access, out *report) Access {
 	var waypoints []Identity
-	for _, in := range p.podInbounds() {
+	for _, in := range p.podServices() {
 		waypoints = append(waypoints, waypointIdentity(p, in))
 	}
 	slices.SortFunc(waypoints, func(a, b Identity) int { return cmp.Compare(a.ServiceAccount, b.ServiceAccount) })
@@ -234,14 +234,14 @@ func accessBehindWaypoint(p *service, access Access, out *report) Access {
 			policy.Ztunnel = ZtunnelAllowsNobody
 		}
 	}
-	action, rule := intent.Allow, AccessRule{Callers{Identities: []Identity{waypointIdentity(p, p.inbound)}}, portScopes(p.Pods.Ports)}
+	action, rule := intent.Allow, AccessRule{Callers{Identities: []Identity{waypointIdentity(p, p.intent)}}, portScopes(p.Pods.Ports)}
 	if !hasRestrictedPods(p) {
 		if !checksTokens || !isAmbient {
 			return access // the waypoint only routes
 		}
 		action, rule = intent.Deny, AccessRule{Callers{IsEverybody: true, Except: waypoints}, []Scope{{Operations: nonWaypointOperations(p)}}}
 	}
-	access.Policies = append(access.Policies, Policy{Kind: WaypointPolicy, Owner: p.inbound.Path, Action: action, Rules: []AccessRule{rule}})
+	access.Policies = append(access.Policies, Policy{Kind: WaypointPolicy, Owner: p.intent.Path, Action: action, Rules: []AccessRule{rule}})
 	return access
 }
 
@@ -268,7 +268,7 @@ func directPolicies(p *service, policies []Policy, out *report) []Policy {
 
 // needsWaypointFor reports whether ztunnel alone can't judge the calls of a client.
 func needsWaypointFor(p *service, c *Client) bool {
-	return p.checksTokens() || intent.RestrictsCallers(p.set.Get(c.Path.Inbound())) && slices.ContainsFunc(c.AccessPoints, func(ap AccessPoint) bool { return isL7(ap.Spec, p.spec) })
+	return p.checksTokens() || intent.RestrictsCallers(p.state.Get(c.Path.Service())) && slices.ContainsFunc(c.AccessPoints, func(ap AccessPoint) bool { return isL7(ap.Spec, p.spec) })
 }
 
 // deniesByL7Condition reports whether the pods have a DENY rule that ztunnel never matches.
@@ -280,7 +280,7 @@ func deniesByL7Condition(p *service) bool {
 
 // hasRestrictedPods reports whether the pods have an ALLOW policy, and so refuse whom none allows.
 func hasRestrictedPods(p *service) bool {
-	return slices.ContainsFunc(p.podInbounds(), func(o *intent.Object) bool {
-		return o.Spec.(*intent.InboundSpec).HasSidecar() && intent.RestrictsCallers(o)
+	return slices.ContainsFunc(p.podServices(), func(o *intent.Object) bool {
+		return o.Spec.(*intent.ServiceSpec).HasSidecar() && intent.RestrictsCallers(o)
 	})
 }

@@ -21,7 +21,7 @@ type Failure struct {
 type Query struct {
 	Generator intent.Path     `json:"generator,omitempty"` // "" means all
 	Cluster   intent.Path     `json:"cluster,omitempty"`   // "" means all
-	Revision  intent.Revision `json:"revision,omitempty"`  // of the caller's Set; answers that were stored later are pending
+	Revision  intent.Revision `json:"revision,omitempty"`  // of the caller's State; answers that were stored later are pending
 }
 
 // Report is the answer to a [Query]. Only the leader of the store knows anything.
@@ -72,9 +72,9 @@ func (u *Updater) Report(q Query) Report {
 // pendingClusters returns the first clusters for which the generator of a query has neither
 // answered nor failed. The caller holds mu.
 func (u *Updater) pendingClusters(q Query) []intent.Path {
-	set, w := u.config.Store.Set(), u.workers[q.Generator]
-	pending := allClusters(set)
-	if registration := set.Get(q.Generator); w != nil && registration != nil && sameConnection(w.spec, registration.Spec.(*intent.GeneratorSpec)) {
+	st, w := u.config.Store.State(), u.workers[q.Generator]
+	pending := allClusters(st)
+	if registration := st.Get(q.Generator); w != nil && registration != nil && sameConnection(w.spec, registration.Spec.(*intent.GeneratorSpec)) {
 		pending = slices.DeleteFunc(pending, func(cluster intent.Path) bool { return w.hasOutcome(cluster, q.Revision) })
 	}
 	return pending[:min(len(pending), maxListed)]

@@ -75,20 +75,20 @@ func decodePEM(text string) []byte {
 }
 
 // newRequest returns the question about a cluster.
-func (w *worker) newRequest(set *state.Set, cluster intent.Path) *generatorpb.GenerateRequest {
+func (w *worker) newRequest(st *state.State, cluster intent.Path) *generatorpb.GenerateRequest {
 	intents := map[intent.Path]*intent.Object{}
-	for _, path := range plan.ClusterUnits(set, cluster) {
-		if path.Kind() == intent.KindGeneratorResult || path.Kind() == intent.KindRetention {
+	for _, path := range plan.ClusterUnits(st, cluster) {
+		if path.Kind() == intent.KindGeneratorResult || path.Kind() == intent.KindDrainingRoute {
 			continue
 		}
-		intents[path], intents[path.Group()] = set.Get(path), set.Get(path.Group())
+		intents[path], intents[path.Group()] = st.Get(path), st.Get(path.Group())
 		if path.Kind() != intent.KindGroup { // the intents of a group that concern the cluster are in the list
-			for o := range set.Children(path) {
+			for o := range st.Children(path) {
 				intents[o.Path] = o
 			}
 		}
 	}
-	request := &generatorpb.GenerateRequest{Generator: w.path.Name(), Cluster: w.encodeIntent(set.Get(cluster))}
+	request := &generatorpb.GenerateRequest{Generator: w.path.Name(), Cluster: w.encodeIntent(st.Get(cluster))}
 	for _, path := range slices.Sorted(maps.Keys(intents)) {
 		request.Intents = append(request.Intents, w.encodeIntent(intents[path]))
 	}
@@ -104,7 +104,7 @@ func (w *worker) encodeIntent(o *intent.Object) *generatorpb.Intent {
 }
 
 // ask sends a question, and returns the answer in the form in which it is stored.
-func (w *worker) ask(ctx context.Context, set *state.Set, cluster intent.Path, question *generatorpb.GenerateRequest) (*intent.Object, error) {
+func (w *worker) ask(ctx context.Context, st *state.State, cluster intent.Path, question *generatorpb.GenerateRequest) (*intent.Object, error) {
 	ctx, cancel := context.WithTimeout(ctx, w.timeout)
 	defer cancel()
 	response, err := w.client.Generate(ctx, question)
@@ -113,7 +113,7 @@ func (w *worker) ask(ctx context.Context, set *state.Set, cluster intent.Path, q
 	}
 	result, err := readResponse(intent.GeneratorResultPath(w.path, cluster), question, response)
 	if err == nil {
-		err = admission.ValidateGeneratorResult(result, set.Get(cluster))
+		err = admission.ValidateGeneratorResult(result, st.Get(cluster))
 	}
 	if err != nil {
 		return nil, fmt.Errorf("its answer is invalid: %s", shorten(err.Error()))

@@ -73,8 +73,8 @@ func (e *storeError) Unwrap() error { return e.error }
 
 // store writes a result to the store unless it is there already. An answer without objects
 // takes no room there.
-func (w *worker) store(ctx context.Context, set *state.Set, result *intent.Object) error {
-	old := set.Get(result.Path)
+func (w *worker) store(ctx context.Context, st *state.State, result *intent.Object) error {
+	old := st.Get(result.Path)
 	op := intent.Op{Method: intent.Put, Path: result.Path, Object: result}
 	switch isEmpty := len(result.Spec.(*intent.GeneratorResultSpec).Objects) == 0; {
 	case old == nil && isEmpty, old != nil && sameSpec(old, result):

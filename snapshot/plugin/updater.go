@@ -17,9 +17,9 @@ import (
 
 // Store is the replicated store.
 type Store interface {
-	// Set is the current Set.
-	Set() *state.Set
-	// Changed is closed at the next change of Set.
+	// State is the current State.
+	State() *state.State
+	// Changed is closed at the next change of State.
 	Changed() <-chan struct{}
 	// Since lists the transactions after a revision, in order; false when they
 	// are no longer all known.
@@ -71,12 +71,12 @@ func New(c Config) *Updater {
 // Run asks the registered generators until ctx ends. Only the leader may run it.
 func (u *Updater) Run(ctx context.Context) error {
 	defer u.stopWorkers(func(*worker) bool { return true })
-	var seen *state.Set
+	var seen *state.State
 	for {
 		changed := u.config.Store.Changed()
-		if set := u.config.Store.Set(); set != seen {
-			u.follow(ctx, seen, set)
-			seen = set
+		if st := u.config.Store.State(); st != seen {
+			u.follow(ctx, seen, st)
+			seen = st
 		}
 		select {
 		case <-ctx.Done():
@@ -86,28 +86,28 @@ func (u *Updater) Run(ctx context.Context) error {
 	}
 }
 
-// follow starts and stops workers according to the registrations in a Set, and queues the
+// follow starts and stops workers according to the registrations in a State, and queues the
 // clusters that have changed since the old one, which is nil at first.
-func (u *Updater) follow(ctx context.Context, old, set *state.Set) {
+func (u *Updater) follow(ctx context.Context, old, st *state.State) {
 	u.stopWorkers(func(w *worker) bool {
-		registration := set.Get(w.path)
+		registration := st.Get(w.path)
 		return registration == nil || !sameConnection(w.spec, registration.Spec.(*intent.GeneratorSpec))
 	})
-	if set.Len(intent.KindGenerator) == 0 {
+	if st.Len(intent.KindGenerator) == 0 {
 		return
 	}
 	if len(u.workers) > 0 {
-		concerned := u.concernedClusters(old, set)
+		concerned := u.concernedClusters(old, st)
 		for _, w := range u.workers {
 			w.add(concerned, u.config.DebounceAfter)
 		}
 	}
-	for registration := range set.List(intent.KindGenerator, "") {
+	for registration := range st.List(intent.KindGenerator, "") {
 		if u.workers[registration.Path] != nil {
 			continue
 		}
 		w := newWorker(u, registration)
-		w.add(allClusters(set), 0)
+		w.add(allClusters(st), 0)
 		w.start(ctx)
 		u.mu.Lock()
 		u.workers[w.path] = w
@@ -135,21 +135,21 @@ func (u *Updater) stopWorkers(which func(*worker) bool) {
 	}
 }
 
-// concernedClusters lists the clusters whose intents differ between two Sets.
-func (u *Updater) concernedClusters(old, set *state.Set) []intent.Path {
+// concernedClusters lists the clusters whose intents differ between two States.
+func (u *Updater) concernedClusters(old, st *state.State) []intent.Path {
 	transactions, known := u.config.Store.Since(old.Revision())
-	if !known || set.Revision() < old.Revision() {
-		return allClusters(set)
+	if !known || st.Revision() < old.Revision() {
+		return allClusters(st)
 	}
 	changes := slices.DeleteFunc(affected.ChangesOf(transactions), func(c state.Change) bool {
 		return c.Path.Kind() == intent.KindGenerator || c.Path.Kind() == intent.KindGeneratorResult
 	})
-	return affected.Clusters(old, set, changes)
+	return affected.Clusters(old, st, changes)
 }
 
-func allClusters(set *state.Set) []intent.Path {
+func allClusters(st *state.State) []intent.Path {
 	var out []intent.Path
-	for o := range set.List(intent.KindCluster, "") {
+	for o := range st.List(intent.KindCluster, "") {
 		out = append(out, o.Path)
 	}
 	return out

@@ -108,12 +108,12 @@ func (w *worker) stop() {
 // update asks about a cluster unless nothing has changed, and stores the answer. It returns
 // when to do so again, or 0 if the cluster is gone.
 func (w *worker) update(ctx context.Context, cluster intent.Path) (again time.Duration) {
-	set := w.config.Store.Set()
-	if set.Get(cluster) == nil || set.Get(w.path) == nil || ctx.Err() != nil {
+	st := w.config.Store.State()
+	if st.Get(cluster) == nil || st.Get(w.path) == nil || ctx.Err() != nil {
 		w.forget(cluster)
 		return 0
 	}
-	question := w.newRequest(set, cluster)
+	question := w.newRequest(st, cluster)
 	encoded, err := proto.MarshalOptions{Deterministic: true}.Marshal(question)
 	if err != nil {
 		return w.fail(ctx, cluster, errors.New("the intents of the cluster can't be encoded: "+err.Error()))
@@ -123,10 +123,10 @@ func (w *worker) update(ctx context.Context, cluster intent.Path) (again time.Du
 		return left
 	}
 	started := time.Now()
-	result, err := w.ask(ctx, set, cluster, question)
+	result, err := w.ask(ctx, st, cluster, question)
 	w.metrics.observe(w.path.Name(), err, time.Since(started))
 	if err == nil {
-		err = w.store(ctx, set, result)
+		err = w.store(ctx, st, result)
 	}
 	if err != nil {
 		return w.fail(ctx, cluster, err)
@@ -137,7 +137,7 @@ func (w *worker) update(ctx context.Context, cluster intent.Path) (again time.Du
 	delete(w.failures, cluster)
 	w.metrics.setFailing(w.path.Name(), len(w.failures))
 	last := answer{question: sum, at: started}
-	if stored := w.config.Store.Set().Get(result.Path); stored != nil {
+	if stored := w.config.Store.State().Get(result.Path); stored != nil {
 		last.revision = stored.Revision()
 	}
 	w.answered[cluster] = last

@@ -52,7 +52,7 @@ type verdict struct {
 }
 
 type verdictKey struct {
-	inbound, cluster intent.Path
+	service, cluster intent.Path
 	port             int
 	id               identity
 }
@@ -67,23 +67,23 @@ func (c *serviceCalls) verdictAt(r *plan.CallerRoutes, cluster intent.Path, port
 		}
 		return verdict{}
 	}
-	key := verdictKey{c.inbound.Path, cluster, port.Port, id}
+	key := verdictKey{c.service.Path, cluster, port.Port, id}
 	v, isKnown := c.verdicts[key]
 	if !isKnown {
-		p := c.podsOf(c.inbound, cluster)
-		e := evaluation{id: id, cluster: clusterSpec(c.set, cluster), port: port.PodPort(), isHTTP: port.Protocol.IsHTTP()}
-		v = e.judge(c.policiesOf(p))
+		p := c.podsOf(c.service, cluster)
+		e := evaluation{id: id, cluster: clusterSpec(c.state, cluster), port: port.PodPort(), isHTTP: port.Protocol.IsHTTP()}
+		v = e.decide(c.policiesOf(p))
 		v.notEvaluated = append(v.notEvaluated, c.unevaluatedAtProxy(p, true)...)
 		c.verdicts[key] = v
 	}
 	return v
 }
 
-// podsOf returns the pods of an inbound on a cluster.
-func (s *survey) podsOf(inbound *intent.Object, cluster intent.Path) pods {
+// podsOf returns the pods of a service on a cluster.
+func (s *graphBuilder) podsOf(service *intent.Object, cluster intent.Path) pods {
 	return pods{
-		cluster: cluster, namespace: s.set.Namespace(inbound.Path), labels: plan.Labels(inbound.Spec.(*intent.InboundSpec).AppLabel),
-		isTarget: plan.WaypointOf(s.set, inbound, s.set.Get(cluster)) != "",
+		cluster: cluster, namespace: s.state.Namespace(service.Path), labels: plan.Labels(service.Spec.(*intent.ServiceSpec).AppLabel),
+		isTarget: plan.WaypointOf(s.state, service, s.state.Get(cluster)) != "",
 	}
 }
 
@@ -95,10 +95,10 @@ type podsKey struct {
 	namespace, appLabel string
 }
 
-// policiesOf returns the policies of a service's pods: those that all inbounds with the same pods
+// policiesOf returns the policies of a service's pods: those that all service intents with the same pods
 // generate for sidecars, and the raw ones.
-func (s *survey) policiesOf(p pods) []object {
-	key, record := podsKey{cluster: p.cluster, namespace: p.namespace}, s.set.Get(p.cluster)
+func (s *graphBuilder) policiesOf(p pods) []object {
+	key, record := podsKey{cluster: p.cluster, namespace: p.namespace}, s.state.Get(p.cluster)
 	for name, value := range p.labels { // there is one
 		key.appLabel = name + "=" + value
 	}
@@ -107,12 +107,12 @@ func (s *survey) policiesOf(p pods) []object {
 	}
 	var out []object
 	isAmbient := false
-	for inbound := range s.set.InboundsSelecting(p.namespace, key.appLabel) {
-		if !s.set.IsAppOnCluster(inbound.Path.Group(), inbound.Spec.(*intent.InboundSpec).App, record) && !plan.IsRetainedOn(s.set, inbound, record) {
+	for service := range s.state.ServicesSelecting(p.namespace, key.appLabel) {
+		if !s.state.IsAppOnCluster(service.Path.Group(), service.Spec.(*intent.ServiceSpec).App, record) && !plan.IsRetainedOn(s.state, service, record) {
 			continue
 		}
-		isAmbient = isAmbient || plan.ServedPlane(s.set, inbound, record).HasZtunnel()
-		configs := generate.SidecarPolicies(plan.SidecarAccess(s.set, inbound, record))
+		isAmbient = isAmbient || plan.ServedPlane(s.state, service, record).HasZtunnel()
+		configs := generate.SidecarPolicies(plan.SidecarAccess(s.state, service, record))
 		for i := range configs {
 			out = append(out, object{Config: &configs[i]})
 		}
@@ -123,7 +123,7 @@ func (s *survey) policiesOf(p pods) []object {
 		case o.doubt != "":
 		case isAmbient && isAuthorization && (p.isTarget || !ambient.IsL4(policy)):
 			o.doubt = "has another effect on ambient pods than on sidecars"
-		case o.Type.ID == resource.PeerAuthentication && len(selectorOf(o)) > 0 && clusterSpec(s.set, p.cluster).Delivery == intent.DeliverBundle:
+		case o.Type.ID == resource.PeerAuthentication && len(selectorOf(o)) > 0 && clusterSpec(s.state, p.cluster).Delivery == intent.DeliverBundle:
 			o.doubt = "applies if it was installed before the generated one"
 			older := *o.Config
 			older.CreatedAt, o.Config = time.Time{}, &older
@@ -138,9 +138,9 @@ func ofType(objects []object, id resource.TypeID) []object {
 	return slices.DeleteFunc(slices.Clone(objects), func(o object) bool { return o.Type.ID != id })
 }
 
-// judge returns the verdict of the policies that certainly apply. Any other policy is not evaluated if
+// decide returns the verdict of the policies that certainly apply. Any other policy is not evaluated if
 // the verdict would be another one with it.
-func (e *evaluation) judge(policies []object) verdict {
+func (e *evaluation) decide(policies []object) verdict {
 	certain := slices.Clip(slices.DeleteFunc(slices.Clone(policies), func(o object) bool { return o.doubt != "" }))
 	v := e.verdictOf(certain)
 	for _, o := range policies {

@@ -11,13 +11,13 @@ import (
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
 
-// maxCallerTrials limits the calls that one list of callers judges.
-const maxCallerTrials = 5000
+// maxCallerTraces limits the calls that one list of callers judges.
+const maxCallerTraces = 5000
 
 // ListCallers says who may call the service of a question, from its cluster or from all. It explains the calls
 // of each client, and those of other apps unless they are refused. Its errors are those of [Explain], and [ErrTooLarge].
-func ListCallers(ctx context.Context, sources Inquiry, q Question) (*response.Callers, error) {
-	in := newInquiry(sources)
+func ListCallers(ctx context.Context, sources QueryContext, q Question) (*response.Callers, error) {
+	in := newCallQuery(sources)
 	service, err := in.findService(&q)
 	if err != nil {
 		return nil, err
@@ -28,21 +28,21 @@ func ListCallers(ctx context.Context, sources Inquiry, q Question) (*response.Ca
 	ports, servers := []int{service.port.Port}, []intent.Path(nil)
 	if !service.isExternal() {
 		servers = service.known.ServerClusters(service.service)
-		for _, port := range intent.ServiceSpec(service.known.InboundsOfService(service.service)).AllPorts() {
+		for _, port := range intent.MergeServiceSpecs(service.known.IntentsOfService(service.service)).AllPorts() {
 			if q.Port == 0 && !slices.Contains(ports, port.Port) {
 				ports = append(ports, port.Port)
 			}
 		}
 	}
-	sets := []*state.Set{in.latest} // a cluster that is behind may still admit a revoked client
+	states := []*state.State{in.latest} // a cluster that is behind may still admit a revoked client
 	serverKinds, _ := in.divideByConfirmed(servers)
 	for _, kind := range serverKinds {
-		if set := in.confirmedSet(kind[0]); !slices.Contains(sets, set) {
-			sets = append(sets, set)
+		if st := in.confirmedState(kind[0]); !slices.Contains(states, st) {
+			states = append(states, st)
 		}
 	}
-	out, trials := &response.Callers{Service: service.service.Path, Host: service.host, Callers: []response.CallerAccess{}}, 0
-	for _, c := range in.findCandidates(service, sets, servers) {
+	out, traces := &response.Callers{Service: service.service.Path, Host: service.host, Callers: []response.CallerAccess{}}, 0
+	for _, c := range in.findCandidates(service, states, servers) {
 		if err := ctx.Err(); err != nil {
 			return nil, err
 		}
@@ -50,10 +50,10 @@ func ListCallers(ctx context.Context, sources Inquiry, q Question) (*response.Ca
 			c.clusters = state.CommonClusters(c.clusters, []intent.Path{q.Cluster})
 		}
 		kinds, rest := in.divideByConfirmed(c.clusters)
-		for _, set := range sets {
-			kinds = in.refine(kinds, set)
+		for _, st := range states {
+			kinds = in.refine(kinds, st)
 		}
-		if trials += len(kinds) * len(ports); trials > maxCallerTrials {
+		if traces += len(kinds) * len(ports); traces > maxCallerTraces {
 			return nil, ErrTooLarge
 		}
 		for _, q.Port = range ports {
@@ -74,25 +74,25 @@ type candidate struct {
 	isDeclared bool
 }
 
-// findCandidates returns the apps that any of some Sets declares as callers of a service, the other apps in their
+// findCandidates returns the apps that any of some States declares as callers of a service, the other apps in their
 // namespaces and in the service's, and at last any app on the service's clusters.
-func (in *inquiry) findCandidates(s *subject, sets []*state.Set, servers []intent.Path) (out []candidate) {
+func (in *callQuery) findCandidates(s *subject, states []*state.State, servers []intent.Path) (out []candidate) {
 	found := map[workload]*candidate{}
-	add := func(set *state.Set, w workload, isDeclared bool) {
+	add := func(st *state.State, w workload, isDeclared bool) {
 		if found[w] == nil {
 			found[w] = &candidate{app: w}
 		}
 		c := found[w]
-		c.clusters, c.isDeclared = state.UniteClusters(c.clusters, set.ClustersOfApp(w.group, w.name)), c.isDeclared || isDeclared
+		c.clusters, c.isDeclared = state.UniteClusters(c.clusters, st.ClustersOfApp(w.group, w.name)), c.isDeclared || isDeclared
 	}
 	namespaces := []string{s.known.Namespace(s.service.Path)}
-	for _, set := range sets {
-		if spec, isExternal := s.service.Spec.(*intent.OutboundSpec); isExternal {
-			add(set, workload{group: s.service.Path.Group(), name: spec.App}, true)
-		} else if inbound := s.inboundIn(set); inbound != nil {
-			for _, client := range clientsOfService(set, inbound) {
-				add(set, workload{group: intent.ClientGroup(client), name: client.Spec.(*intent.ClientSpec).App}, true)
-				namespaces = append(namespaces, set.ClientNamespaces(client)...)
+	for _, st := range states {
+		if spec, isExternal := s.service.Spec.(*intent.ExternalServiceSpec); isExternal {
+			add(st, workload{group: s.service.Path.Group(), name: spec.App}, true)
+		} else if service := s.serviceIn(st); service != nil {
+			for _, client := range clientsOfService(st, service) {
+				add(st, workload{group: intent.ClientGroup(client), name: client.Spec.(*intent.ClientSpec).App}, true)
+				namespaces = append(namespaces, st.ClientNamespaces(client)...)
 			}
 		}
 	}
@@ -116,7 +116,7 @@ func (in *inquiry) findCandidates(s *subject, sets []*state.Set, servers []inten
 }
 
 // addCallerRows adds a row for each outcome that the calls of a candidate have. rest has the clusters that are not judged.
-func (in *inquiry) addCallerRows(out *response.Callers, service *subject, c *candidate, kinds [][]intent.Path, rest []intent.Path) {
+func (in *callQuery) addCallerRows(out *response.Callers, service *subject, c *candidate, kinds [][]intent.Path, rest []intent.Path) {
 	type rowKey struct {
 		identity        string
 		actual, pending response.Outcome

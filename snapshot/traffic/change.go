@@ -15,7 +15,7 @@ import (
 // callChanges returns how calls change. The error is [ErrTooLarge] or that of ctx.
 func (c *comparison) callChanges(ctx context.Context) ([]response.CallChange, error) {
 	before, after, out := c.before, c.after, []response.CallChange{}
-	for _, s := range []*survey{before, after} {
+	for _, s := range []*graphBuilder{before, after} {
 		if err := s.addUnits(ctx, c.units); err != nil {
 			return out, err
 		}
@@ -42,7 +42,7 @@ func (c *comparison) callChanges(ctx context.Context) ([]response.CallChange, er
 
 // matchMovedCalls gives each call in before the key that it has in after, if the keys differ only in the groups
 // of the apps. Proxies identify a call by its caller and host, wherever the intents are stored.
-func matchMovedCalls(before, after *survey) {
+func matchMovedCalls(before, after *graphBuilder) {
 	removed := before.callsMissingFrom(after)
 	for ungrouped, added := range after.callsMissingFrom(before) {
 		if len(added) != 1 || len(removed[ungrouped]) != 1 {
@@ -57,7 +57,7 @@ func matchMovedCalls(before, after *survey) {
 }
 
 // callsMissingFrom returns the keys of the calls that other lacks, indexed by the key without groups.
-func (s *survey) callsMissingFrom(other *survey) map[callKey][]callKey {
+func (s *graphBuilder) callsMissingFrom(other *graphBuilder) map[callKey][]callKey {
 	withoutGroup := func(node string) string { return strings.TrimPrefix(node, string(s.nodes[node].Group)) }
 	missing := map[callKey][]callKey{}
 	for key := range s.calls {
@@ -85,7 +85,7 @@ func (k callKey) withoutIdentity() callKey {
 
 // compareCall compares the ways of one call from all clusters. The changes have no text yet, and only
 // the representatives of their clusters.
-func compareCall(key callKey, before, after *survey, groups *clusterGroups) []response.CallChange {
+func compareCall(key callKey, before, after *graphBuilder, groups *clusterGroups) []response.CallChange {
 	var out []response.CallChange
 	byText := map[string]int{} // the place of each change in out
 	from := nodeOf(key.from, after, before)
@@ -113,7 +113,7 @@ func compareCall(key callKey, before, after *survey, groups *clusterGroups) []re
 		}
 		change.NotEvaluated = is.NotEvaluated
 		isChanged := func(u response.Unevaluated) bool {
-			return !slices.Contains(was.NotEvaluated, u) || before.set.Get(u.Intent) != after.set.Get(u.Intent)
+			return !slices.Contains(was.NotEvaluated, u) || before.state.Get(u.Intent) != after.state.Get(u.Intent)
 		}
 		if !differs && !slices.ContainsFunc(is.NotEvaluated, isChanged) {
 			continue
@@ -136,23 +136,23 @@ const onlyClients = "only declared clients may call it"
 
 // unlistedWay returns the way of calls from a cluster that were surveyed before a change, and are not
 // after it. Proxies judge identities and not intents, so a former client may still get through.
-func unlistedWay(key callKey, cluster string, before, after *survey) response.Way {
-	refusal := func(reason string) response.Way { return response.Way{Problems: []string{reason}} }
+func unlistedWay(key callKey, cluster string, before, after *graphBuilder) response.Way {
+	rejection := func(reason string) response.Way { return response.Way{Problems: []string{reason}} }
 	from, call := before.nodes[key.from], before.calls[key]
-	service, path := after.set.Get(call.intent), intent.ParseClusterName(cluster)
-	record := after.set.Get(path)
+	service, path := after.state.Get(call.intent), intent.ParseClusterName(cluster)
+	record := after.state.Get(path)
 	const gone = "no intent describes the service any more"
 	switch {
 	case service == nil && isUndeclared(&from) && key.identity == "": // its pods may still run, without policies
 		return response.Way{NotEvaluated: []response.Unevaluated{{Text: gone}}}
 	case service == nil:
-		return refusal(gone)
-	case from.Kind == response.NodeApp && (record == nil && (cluster != "" || len(after.waysOf(key)) > 0) || record != nil && !after.set.IsAppOnCluster(from.Group, from.Name, record)):
-		return refusal("the app does not run there any more")
+		return rejection(gone)
+	case from.Kind == response.NodeApp && (record == nil && (cluster != "" || len(after.waysOf(key)) > 0) || record != nil && !after.state.IsAppOnCluster(from.Group, from.Name, record)):
+		return rejection("the app does not run there any more")
 	}
-	spec, isInbound := service.Spec.(*intent.InboundSpec)
-	if !isInbound {
-		return refusal("no intent declares it as a client any more")
+	spec, isService := service.Spec.(*intent.ServiceSpec)
+	if !isService {
+		return rejection("no intent declares it as a client any more")
 	}
 	i := slices.IndexFunc(spec.AllPorts(), func(p intent.ServicePort) bool { return p.Port == key.port })
 	if key.identity != "" && record != nil && i >= 0 {
@@ -165,7 +165,7 @@ func unlistedWay(key callKey, cluster string, before, after *survey) response.Wa
 		case host != key.host:
 			way = response.Way{}
 		case !hasNames:
-			return refusal("it has no per-cluster names for the service any more")
+			return rejection("it has no per-cluster names for the service any more")
 		}
 		if mayBePossible(&way) {
 			return way
@@ -173,27 +173,27 @@ func unlistedWay(key callKey, cluster string, before, after *survey) response.Wa
 	}
 	switch {
 	case from.Kind == response.NodeApp:
-		return refusal("no intent declares it as a client any more")
+		return rejection("no intent declares it as a client any more")
 	case key.identity != "" && !intent.RestrictsCallers(service):
-		return refusal("no client calls it by this name from there any more")
-	case key.identity == "" && (record == nil || !after.set.IsAppOnCluster(service.Path.Group(), spec.App, record)):
-		return refusal("the service does not run there any more")
+		return rejection("no client calls it by this name from there any more")
+	case key.identity == "" && (record == nil || !after.state.IsAppOnCluster(service.Path.Group(), spec.App, record)):
+		return rejection("the service does not run there any more")
 	case !isUndeclared(&from) || i < 0 || !intent.RestrictsCallers(service):
-		return refusal("no intent offers this name and port to them any more")
+		return rejection("no intent offers this name and port to them any more")
 	}
-	return refusal(onlyClients)
+	return rejection(onlyClients)
 }
 
-func (s *survey) waysOf(key callKey) map[string]response.Way {
+func (s *graphBuilder) waysOf(key callKey) map[string]response.Way {
 	if call := s.calls[key]; call != nil {
 		return call.ways
 	}
 	return map[string]response.Way{}
 }
 
-// nodeOf returns a node that one of the surveys knows.
-func nodeOf(id string, surveys ...*survey) response.TrafficNode {
-	for _, s := range surveys {
+// nodeOf returns a node that one of the graph builders knows.
+func nodeOf(id string, graphBuilders ...*graphBuilder) response.TrafficNode {
+	for _, s := range graphBuilders {
 		if n, ok := s.nodes[id]; ok {
 			return n
 		}

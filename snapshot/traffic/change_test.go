@@ -14,13 +14,13 @@ import (
 // TestCompare makes changes to a small fleet, one after another, and compares the effect of each on calls.
 func TestCompare(t *testing.T) {
 	store := fleettest.Fleet(t, 4)
-	in := fleettest.InboundPath(0, 0)
+	in := fleettest.ServicePath(0, 0)
 	place := func(server, client []int) *intent.GroupSpec {
 		spec := fleettest.GroupSpec("shop", 0, 0)
 		spec.Placements[0].Clusters, spec.Placements[1].Clusters = fleettest.ClusterRefs(server...), fleettest.ClusterRefs(client...)
 		return spec
 	}
-	wide, open := fleettest.InboundSpec(0), fleettest.InboundSpec(0)
+	wide, open := fleettest.ServiceSpec(0), fleettest.ServiceSpec(0)
 	wide.Scope, open.Scope, open.Authorization = intent.ScopeFleet, intent.ScopeFleet, intent.AuthorizeOpen
 	for _, step := range []struct {
 		name string
@@ -78,8 +78,8 @@ func TestCompareIdentities(t *testing.T) {
 	group := fleettest.GroupSpec("shop", 0, 1)
 	group.Placements = append(group.Placements, intent.Placement{App: "twin", Clusters: fleettest.ClusterRefs(1)})
 	store.MustApply(t, fleettest.GroupOps(t, 0, group)...)
-	in := fleettest.InboundPath(0, 0)
-	store.MustApply(t, fleettest.PutOp(t, in, fleettest.InboundSpec(0)), fleettest.PutOp(t, in+"/clients/c", fleettest.ClientSpec()))
+	in := fleettest.ServicePath(0, 0)
+	store.MustApply(t, fleettest.PutOp(t, in, fleettest.ServiceSpec(0)), fleettest.PutOp(t, in+"/clients/c", fleettest.ClientSpec()))
 	report, twin := fleettest.ClientSpec(), fleettest.ClientSpec()
 	report.AppLabel, report.ServiceAccount, twin.App = "app=report", "report", "twin"
 	redirect := &intent.RoutingRuleSpec{Match: []routing.Match{{Clients: []string{"c"}, Methods: []string{"PUT"}}}, Redirect: &routing.Redirect{URI: "/"}}
@@ -122,10 +122,10 @@ func TestCompareMoveToAnotherGroup(t *testing.T) {
 		"GET":  nil,
 		"POST": {"g1/client on edge/c1 calls svc0.shop.mesh.internal:8080 differently. Now: POST / is allowed. Before: GET / is allowed."},
 	} {
-		store, moved := fleettest.Fleet(t, 2), fleettest.InboundPath(1, 0)
+		store, moved := fleettest.Fleet(t, 2), fleettest.ServicePath(1, 0)
 		store.MustApply(t, fleettest.GroupOps(t, 1, fleettest.GroupSpec("shop", 0, 1))...)
-		old, next, changes := store.MustChange(t, fleettest.RemoveOp(fleettest.InboundPath(0, 0)),
-			fleettest.PutOp(t, moved, fleettest.InboundSpec(0)), fleettest.PutOp(t, moved+"/clients/c", fleettest.ClientSpec()),
+		old, next, changes := store.MustChange(t, fleettest.RemoveOp(fleettest.ServicePath(0, 0)),
+			fleettest.PutOp(t, moved, fleettest.ServiceSpec(0)), fleettest.PutOp(t, moved+"/clients/c", fleettest.ClientSpec()),
 			fleettest.PutOp(t, moved+"/clients/c/access-points/ap", fleettest.AccessPointSpec(method)))
 		var got []string
 		for _, c := range must(Compare(t.Context(), old, next, changes, nil)) {

@@ -26,7 +26,7 @@ func newClusterGroups(f *fleet, known []response.ClusterGroup) *clusterGroups {
 }
 
 // shorten returns a short list of sorted names in natural order, and else the name of its group. That has the
-// labels from the last Set with all the clusters.
+// labels from the last State with all the clusters.
 func (g *clusterGroups) shorten(clusters []string) []string {
 	if len(clusters) <= response.MaxNamedClusters {
 		return natural.Sorted(clusters)
@@ -39,11 +39,11 @@ func (g *clusterGroups) shorten(clusters []string) []string {
 			paths[i] = intent.ClusterPath(provider, cluster)
 		}
 		slices.Sort(paths)
-		set := g.fleet.sets[len(g.fleet.sets)-1]
-		if set != g.fleet.sets[0] && slices.Contains(set.RecordsOf(paths), nil) {
-			set = g.fleet.sets[0]
+		st := g.fleet.states[len(g.fleet.states)-1]
+		if st != g.fleet.states[0] && slices.Contains(st.RecordsOf(paths), nil) {
+			st = g.fleet.states[0]
 		}
-		g.byMembers[key] = set.NameClusters(&g.groups, paths)
+		g.byMembers[key] = st.NameClusters(&g.groups, paths)
 	}
 	return g.byMembers[key]
 }

@@ -16,33 +16,33 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// AddEffects adds to a preview the effects of the changes between two Sets on calls: its Traffic, Drains and
+// AddEffects adds to a preview the effects of the changes between two States on calls: its Traffic, Drains and
 // Notes, and the groups of clusters that these mention. canSee is as in a [Query]. If the error is [ErrTooLarge],
 // only Traffic is missing.
 func AddEffects(ctx context.Context, p *response.Preview, d *diff.Diff, canSee func(cluster intent.Path, intents ...intent.Path) bool) error {
 	return newComparison(newFleet(canSee, d.Old, d.New), d.Changes, p.ClusterGroups).addTo(ctx, p)
 }
 
-// Compare returns how calls change between two Sets: those that become possible or impossible, or that are
+// Compare returns how calls change between two States: those that become possible or impossible, or that are
 // routed or secured differently. Its work depends on the affected units. The error is [ErrTooLarge] or that of ctx.
-func Compare(ctx context.Context, old, next *state.Set, changes []state.Change, canSee func(cluster intent.Path, intents ...intent.Path) bool) ([]response.CallChange, error) {
+func Compare(ctx context.Context, old, next *state.State, changes []state.Change, canSee func(cluster intent.Path, intents ...intent.Path) bool) ([]response.CallChange, error) {
 	return newComparison(newFleet(canSee, old, next), changes, nil).callChanges(ctx)
 }
 
-// A comparison has the surveys of two Sets, from the same clusters.
+// A comparison has the graph builders of two States, from the same clusters.
 type comparison struct {
 	fleet         *fleet
-	before, after *survey
+	before, after *graphBuilder
 	units         []intent.Path // whose calls may differ, in path order
 	groups        *clusterGroups
 }
 
-// newComparison finds the units and clusters that changes between the two Sets of a fleet concern.
+// newComparison finds the units and clusters that changes between the two States of a fleet concern.
 func newComparison(f *fleet, changes []state.Change, known []response.ClusterGroup) *comparison {
-	old, next := f.sets[0], f.sets[1]
-	changes = slices.DeleteFunc(slices.Clone(changes), func(c state.Change) bool { return c.Path.Kind() == intent.KindRetention }) // current callers use none
-	c := &comparison{fleet: f, before: newSurvey(old, f), after: newSurvey(next, f), groups: newClusterGroups(f, known)}
-	f.hasSamePlaces = !slices.ContainsFunc(changes, func(change state.Change) bool { return change.Path.Inbound() == "" })
+	old, next := f.states[0], f.states[1]
+	changes = slices.DeleteFunc(slices.Clone(changes), func(c state.Change) bool { return c.Path.Kind() == intent.KindDrainingRoute }) // current callers use none
+	c := &comparison{fleet: f, before: newGraphBuilder(old, f), after: newGraphBuilder(next, f), groups: newClusterGroups(f, known)}
+	f.hasSameKeys = !slices.ContainsFunc(changes, func(change state.Change) bool { return change.Path.Service() == "" })
 	var records []intent.Path
 	for _, change := range changes {
 		if change.Path.Kind() == intent.KindCluster {
@@ -72,19 +72,19 @@ const maxLocalChange = 50
 // addNeighbors adds the clusters whose calls may differ if only the records of some clusters change: these, the
 // servers whose policies change with them, and the callers of both. It gives up if it finds too many servers.
 func (c *comparison) addNeighbors(clusters *clusterLists, changed []intent.Path) bool {
-	for _, set := range c.fleet.sets {
-		inbounds := inboundsOf(set, c.units)
+	for _, st := range c.fleet.states {
+		services := servicesOf(st, c.units)
 		for _, cluster := range changed {
-			clusters.addCallers(set, inbounds, cluster)
+			clusters.addCallers(st, services, cluster)
 		}
-		for _, inbound := range inbounds {
-			servers := serversNaming(set, inbound, changed)
+		for _, service := range services {
+			servers := serversNaming(st, service, changed)
 			if len(servers) > maxLocalChange {
 				return false
 			}
 			for _, server := range servers {
-				if !slices.Contains(changed, server) && c.hasOtherListener(c.after.podsOf(inbound, server)) {
-					clusters.addCallers(set, []*intent.Object{inbound}, server)
+				if !slices.Contains(changed, server) && c.hasOtherListener(c.after.podsOf(service, server)) {
+					clusters.addCallers(st, []*intent.Object{service}, server)
 				}
 			}
 		}
@@ -92,23 +92,23 @@ func (c *comparison) addNeighbors(clusters *clusterLists, changed []intent.Path)
 	return true
 }
 
-// serversNaming lists the servers of an inbound whose policies may name the identities on some clusters, to
+// serversNaming lists the servers of a service whose policies may name the identities on some clusters, to
 // admit them or to except them from a pattern.
-func serversNaming(set *state.Set, inbound *intent.Object, clusters []intent.Path) []intent.Path {
+func serversNaming(st *state.State, service *intent.Object, clusters []intent.Path) []intent.Path {
 	var servers [][]intent.Path
-	reach := set.Reach(inbound)
+	visibility := st.Visibility(service)
 	for _, cluster := range clusters {
-		if set.Get(cluster) != nil && reach.Scope().IsShared() && clusterSpec(set, cluster).TrustDomain != plan.DefaultTrustDomain {
-			return set.ServerClusters(inbound)
+		if st.Get(cluster) != nil && visibility.Scope().IsShared() && clusterSpec(st, cluster).TrustDomain != plan.DefaultTrustDomain {
+			return st.ServerClusters(service)
 		}
-		servers = append(servers, reach.ServersFor(cluster))
+		servers = append(servers, visibility.ServersFor(cluster))
 	}
 	return state.UniteClusters(servers...)
 }
 
 // findUnits finds the units whose calls may differ. records has the clusters among the changes.
 func (c *comparison) findUnits(changes []state.Change, records []intent.Path) {
-	old, next := c.before.set, c.after.set
+	old, next := c.before.state, c.after.state
 	found := map[intent.Path]bool{} // a thousand resources may each concern the same thousand units
 	add := func(lists ...[]intent.Path) {
 		for _, units := range lists {
@@ -137,33 +137,33 @@ func (c *comparison) findUnits(changes []state.Change, records []intent.Path) {
 }
 
 // unitsConcernedBy lists the units whose calls an Istio resource, which may be nil, can change.
-func (c *comparison) unitsConcernedBy(set *state.Set, o *intent.Object) (out []intent.Path) {
+func (c *comparison) unitsConcernedBy(st *state.State, o *intent.Object) (out []intent.Path) {
 	if o == nil {
 		return nil
 	}
-	raw, namespace := &o.Spec.(*intent.IstioResourceSpec).Resource, set.ResourceNamespace(o)
+	raw, namespace := &o.Spec.(*intent.IstioResourceSpec).Resource, st.ResourceNamespace(o)
 	t, isKnown := resource.TypeByGroupKind(raw.Group(), raw.Kind)
 	isForHosts := isKnown && slices.Contains([]resource.TypeID{resource.ServiceEntry, resource.DestinationRule, resource.VirtualService}, t.ID)
-	if related, areKnown := set.RelatedByHost(o, math.MaxInt); areKnown {
+	if related, areKnown := st.RelatedByHost(o, math.MaxInt); areKnown {
 		return related
 	}
 	if !isForHosts && (!isKnown || !slices.Contains(slices.Concat(policyTypes, proxyTypes, gatewayRouteTypes), t.ID)) {
 		return nil
 	}
-	for _, kind := range c.fleet.divide(plan.UnitClusters(set, o)) {
+	for _, kind := range c.fleet.divide(plan.UnitClusters(st, o)) {
 		cluster := kind[0]
-		record := clusterSpec(set, cluster)
+		record := clusterSpec(st, cluster)
 		if isForHosts || namespace == plan.RootNamespace(record) || slices.ContainsFunc(record.Gateways, func(g intent.Gateway) bool { return g.Namespace == namespace }) {
-			out = append(out, plan.ClusterUnits(set, cluster)...)
+			out = append(out, plan.ClusterUnits(st, cluster)...)
 			continue
 		}
-		for _, group := range set.GroupsInNamespace(namespace, cluster) {
-			for _, unit := range plan.UnitsAt(set, group.Path) {
+		for _, group := range st.GroupsInNamespace(namespace, cluster) {
+			for _, unit := range plan.UnitsAt(st, group.Path) {
 				out = append(out, unit.Path)
 			}
 		}
-		for _, client := range set.ClientsInNamespace(namespace, cluster) {
-			out = append(out, client.Path.Inbound())
+		for _, client := range st.ClientsInNamespace(namespace, cluster) {
+			out = append(out, client.Path.Service())
 		}
 	}
 	return out

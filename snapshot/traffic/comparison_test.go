@@ -13,7 +13,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/diff"
 )
 
-func effectsOf(t testing.TB, old, next *state.Set, changes []state.Change) *response.Preview {
+func effectsOf(t testing.TB, old, next *state.State, changes []state.Change) *response.Preview {
 	t.Helper()
 	var p response.Preview
 	if err := AddEffects(t.Context(), &p, diff.New(old, next, changes), nil); err != nil {
@@ -26,13 +26,13 @@ func effectsOf(t testing.TB, old, next *state.Set, changes []state.Change) *resp
 var chainShapes = []fleettest.Chain{{}, {HasGateways: true}, {HasGateways: true, HasTrustDomains: true}}
 
 func readOnlyOp(t testing.TB, service, client string) intent.Op {
-	return fleettest.PutOp(t, fleettest.ChainInbound(service)+intent.Path("/clients/"+client+"/access-points/read"), fleettest.AccessPointSpec("GET"))
+	return fleettest.PutOp(t, fleettest.ChainService(service)+intent.Path("/clients/"+client+"/access-points/read"), fleettest.AccessPointSpec("GET"))
 }
 
 func scopeOp(t testing.TB, service string, scope intent.Scope, hasNames bool) intent.Op {
-	spec := fleettest.ChainInboundSpec(service)
+	spec := fleettest.ChainServiceSpec(service)
 	spec.Scope, spec.PerClusterNames = scope, hasNames
-	return fleettest.PutOp(t, fleettest.ChainInbound(service), spec)
+	return fleettest.PutOp(t, fleettest.ChainService(service), spec)
 }
 
 // TestChainEffects makes writes to a chain of shops, and compares the sentences about each with testdata/chain.txt.
@@ -41,7 +41,7 @@ func TestChainEffects(t *testing.T) {
 	store := fleettest.Shops(t, chain)
 	client := func(service, app string) intent.Op {
 		spec := &intent.ClientSpec{App: app, AppLabel: "app=" + app, ServiceAccount: app, Namespaces: []string{}, CIDRs: []string{}}
-		return fleettest.PutOp(t, fleettest.ChainInbound(service)+intent.Path("/clients/"+app), spec)
+		return fleettest.PutOp(t, fleettest.ChainService(service)+intent.Path("/clients/"+app), spec)
 	}
 	var got strings.Builder
 	for _, step := range []struct {
@@ -90,7 +90,7 @@ func TestChainWork(t *testing.T) {
 				}
 				sizes, wideWork = append(sizes, len(c.fleet.representatives), len(c.after.policies), len(p.Traffic), len(p.Drains), len(p.Notes), len(p.ClusterGroups)), c.after.work
 			}
-			f := newFleet(nil, store.Set())
+			f := newFleet(nil, store.State())
 			g := must(newGraph(t.Context(), f, Query{}))
 			return append(sizes, len(f.representatives), len(sentences(g)), len(g.ClusterGroups)), wideWork
 		}
@@ -118,9 +118,9 @@ func BenchmarkChain(b *testing.B) {
 			old, next, changes := store.MustChange(b, op)
 			run(name, func() { effectsOf(b, old, next, changes) })
 		}
-		graph := func() { must(NewGraph(b.Context(), store.Set(), Query{})) }
+		graph := func() { must(NewGraph(b.Context(), store.State(), Query{})) }
 		run("graph", graph)
-		run("graph of a shop", func() { must(NewGraph(b.Context(), store.Set(), Query{Cluster: fleettest.ShopPath(7)})) })
+		run("graph of a shop", func() { must(NewGraph(b.Context(), store.State(), Query{Cluster: fleettest.ShopPath(7)})) })
 		write("new shop", chain.ShopOp(b, chain.Shops))
 		write("local access point", readOnlyOp(b, "local-0", "local-1"))
 		write("central access point", readOnlyOp(b, "central-0", "local-0"))

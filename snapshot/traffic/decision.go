@@ -17,26 +17,26 @@ import (
 
 // An arrival is a call at the pods of the service on one cluster.
 type arrival struct {
-	*trial
+	*trace
 	eval     *evaluation
-	server   *survey
+	server   *graphBuilder
 	pods     pods
-	inbound  *intent.Object // nil if the cluster lacks it
+	service  *intent.Object // nil if the cluster lacks it
 	client   *intent.Object // that declares the app there, or nil
 	policies []object       // that certainly apply
 	doubtful []object
 }
 
 // enterPods returns the hops at the pods of the service: TLS, and the policies.
-func (t *trial) enterPods(d *departure, server intent.Path, tlsMode string, id identity, requests []request) []response.Hop {
-	s := t.surveyOn(server)
-	a := arrival{trial: t, server: s, inbound: t.inboundIn(s.set)}
-	spec := t.service.Spec.(*intent.InboundSpec)
+func (t *trace) enterPods(d *departure, server intent.Path, tlsMode string, id identity, requests []request) []response.Hop {
+	s := t.graphBuilderOn(server)
+	a := arrival{trace: t, server: s, service: t.serviceIn(s.state)}
+	spec := t.service.Spec.(*intent.ServiceSpec)
 	a.pods = pods{cluster: server, namespace: t.known.Namespace(t.service.Path), labels: plan.Labels(spec.AppLabel)}
-	if a.inbound != nil {
-		spec, a.pods = a.inbound.Spec.(*intent.InboundSpec), s.podsOf(a.inbound, server)
-		if a.client = t.app.clientIn(s.set, a.inbound); a.client != nil { // a revoked client may be the only one that has named the account
-			id.account = cmp.Or(id.account, plan.NewClient(s.set, a.client).ServiceAccount)
+	if a.service != nil {
+		spec, a.pods = a.service.Spec.(*intent.ServiceSpec), s.podsOf(a.service, server)
+		if a.client = t.app.clientIn(s.state, a.service); a.client != nil { // a revoked client may be the only one that has named the account
+			id.account = cmp.Or(id.account, plan.NewClient(s.state, a.client).ServiceAccount)
 		}
 	}
 	port, _ := portOf(spec, t.port.Port)
@@ -44,7 +44,7 @@ func (t *trial) enterPods(d *departure, server intent.Path, tlsMode string, id i
 		o := unlessUnevaluated(a.passNetworkPolicy(), a.unevaluatedNetworkPolicies())
 		return []response.Hop{t.newHop(response.HopTLS, server, passes("the service has no proxy, and so no mutual TLS")), t.newHop(response.HopPolicy, server, o)}
 	}
-	a.eval = &evaluation{id: id.over(tlsMode), cluster: clusterSpec(s.set, server), port: port.PodPort(), isHTTP: port.Protocol.IsHTTP()}
+	a.eval = &evaluation{id: id.over(tlsMode), cluster: clusterSpec(s.state, server), port: port.PodPort(), isHTTP: port.Protocol.IsHTTP()}
 	for _, o := range s.policiesOf(a.pods) {
 		if o.isHidden = o.isHidden || !o.isRaw() && !t.CanSee(server, o.Origins...); o.doubt == "" {
 			a.policies = append(a.policies, o)
@@ -71,7 +71,7 @@ func (t *trial) enterPods(d *departure, server intent.Path, tlsMode string, id i
 // acceptConnection compares the TLS mode of the client's proxy with that of the pods.
 func (a *arrival) acceptConnection(d *departure, clientMode string) response.Outcome {
 	service, isMutual, root := a.service.Path, clientMode == intent.TLSMutual, plan.RootNamespace(a.eval.cluster)
-	if clientMode == intent.TLSSimple && a.eval.isHTTP && a.inbound != nil && plan.ServedPlane(a.server.set, a.inbound, a.server.set.Get(a.pods.cluster)).HasSidecars() {
+	if clientMode == intent.TLSSimple && a.eval.isHTTP && a.service != nil && plan.ServedPlane(a.server.state, a.service, a.server.state.Get(a.pods.cluster)).HasSidecars() {
 		return refused(response.CauseTLSMode, service, a.editFix("Change management.tlsType", service), "the service's sidecar refuses TLS for the app on an HTTP port")
 	}
 	certain := slices.Clip(ofType(a.policies, resource.PeerAuthentication))
@@ -200,14 +200,14 @@ func (a *arrival) explainDecision(d *decision, q request) response.Outcome {
 		return allowed(response.CauseSharedIdentity, by, "%s allows %s%s", name, q, sharing)
 	case clientAbove(by) != "":
 		return allowed(response.CauseClient, by, "%s allows %s", name, q)
-	case a.inbound == nil:
+	case a.service == nil:
 		return allowed(response.CauseOpen, "", "no policy limits the callers of the pods")
-	case !a.inbound.Spec.(*intent.InboundSpec).IsAudited():
-		return allowed(response.CauseOpen, a.inbound.Path, "%s does not limit these callers", a.name(a.inbound.Path))
+	case !a.service.Spec.(*intent.ServiceSpec).IsAudited():
+		return allowed(response.CauseOpen, a.service.Path, "%s does not limit these callers", a.name(a.service.Path))
 	}
 	audit := a.decide(a.eval, enforceDryRuns(ofType(a.policies, resource.AuthorizationPolicy)), q).verdict
 	effect := map[response.Verdict]string{response.VerdictAllowed: "would allow", response.VerdictRefused: "would refuse", response.VerdictUnknown: "might refuse"}[audit]
-	return allowed(response.CauseAudit, a.inbound.Path, "%s only audits its callers: with authorization clients it %s %s", a.name(a.inbound.Path), effect, q)
+	return allowed(response.CauseAudit, a.service.Path, "%s only audits its callers: with authorization clients it %s %s", a.name(a.service.Path), effect, q)
 }
 
 // explainDoubt says on what a decision depends.
@@ -232,23 +232,23 @@ func (a *arrival) explainDoubt(d *decision, q request) response.Outcome {
 
 // explainNoAllow says why no ALLOW policy has a request.
 func (a *arrival) explainNoAllow(d *decision, q request) response.Outcome {
-	set, from := a.server.set, a.cluster
+	st, from := a.server.state, a.cluster
 	if first := d.restrictions[0]; !slices.ContainsFunc(d.restrictions, func(o object) bool { return !o.isRaw() }) {
 		return refused(response.CauseRawPolicy, first.unit, a.editFix("Add a rule to the policy", first.unit), "%s allows only other calls", first.title())
 	}
 	a.unlisted = &q
 	switch {
-	case a.inbound == nil:
+	case a.service == nil:
 		return refused(response.CauseUnknownName, "", "", "the policies of the pods have no rule for port %d", a.port.Port)
-	case a.client == nil || !contains(set.ClientClusters(a.client), from):
-		return a.explainUndeclared(set, a.inbound)
+	case a.client == nil || !contains(st.ClientClusters(a.client), from):
+		return a.explainUndeclared(st, a.service)
 	case a.eval.id == identity{}:
-		return refused(response.CauseTLSMode, a.inbound.Path, a.editFix("Set management.tlsType to MUTUAL", a.inbound.Path), "the service knows its clients by their identity, and the call has none")
-	case !contains(set.Reach(a.inbound).CallersOf(a.client, a.pods.cluster), from):
-		return a.outOfScope(a.callsOf(a.server, a.inbound))
+		return refused(response.CauseTLSMode, a.service.Path, a.editFix("Set management.tlsType to MUTUAL", a.service.Path), "the service knows its clients by their identity, and the call has none")
+	case !contains(st.Visibility(a.service).CallersOf(a.client, a.pods.cluster), from):
+		return a.outOfScope(a.callsOf(a.server, a.service))
 	}
-	client := plan.NewClient(set, a.client)
-	if !set.RestrictsClient(a.client) || cmp.Or(client.ServiceAccount, a.eval.id.account) != a.eval.id.account || clusterSpec(set, from).TrustDomain != a.eval.id.trustDomain {
+	client := plan.NewClient(st, a.client)
+	if !st.RestrictsClient(a.client) || cmp.Or(client.ServiceAccount, a.eval.id.account) != a.eval.id.account || clusterSpec(st, from).TrustDomain != a.eval.id.trustDomain {
 		return refused(response.CauseIdentity, client.Path, a.editFix("Correct its serviceAccount", client.Path), "%s has another identity than %s", a.name(client.Path), a.eval.id.describe())
 	}
 	return refused(response.CauseNoAccessPoint, client.Path, a.editFix("Add the call to those that it may make", client.Path), "no access point of %s allows %s", a.name(client.Path), q)
@@ -271,8 +271,8 @@ func (a *arrival) ownerOf(m *match, q request) (owner intent.Path, name string) 
 			}
 			continue
 		}
-		spec := a.server.set.Get(p).Spec.(*intent.AccessPointSpec)
-		ports := plan.WorkloadPorts(a.server.set.Get(p.Inbound()).Spec.(*intent.InboundSpec), spec)
+		spec := a.server.state.Get(p).Spec.(*intent.AccessPointSpec)
+		ports := plan.WorkloadPorts(a.server.state.Get(p.Service()).Spec.(*intent.ServiceSpec), spec)
 		own := response.Permission{When: spec.When}
 		if a.eval.isHTTP {
 			own.Methods, own.Paths = plan.HTTPLimits(spec)
@@ -301,7 +301,7 @@ func clientAbove(p intent.Path) intent.Path {
 
 // sharingClause says that the rule of another app's client applies to the caller. It is "" for any other intent.
 func (a *arrival) sharingClause(by intent.Path) string {
-	if client := a.server.set.Get(clientAbove(by)); client == nil || a.app.isAppOf(client) {
+	if client := a.server.state.Get(clientAbove(by)); client == nil || a.app.isAppOf(client) {
 		return ""
 	}
 	return ", and proxies can't tell " + a.app.String() + " from that client"
@@ -309,11 +309,11 @@ func (a *arrival) sharingClause(by intent.Path) string {
 
 // passNetworkPolicy returns the outcome at pods without a proxy, which only a NetworkPolicy protects.
 func (a *arrival) passNetworkPolicy() response.Outcome {
-	set, from := a.server.set, a.cluster
-	if a.inbound == nil || set.Get(from) == nil {
+	st, from := a.server.state, a.cluster
+	if a.service == nil || st.Get(from) == nil {
 		return allowed(response.CauseOpen, "", "no policy limits the callers of the pods")
 	}
-	r, by := a.callsOf(a.server, a.inbound).from(from), a.inbound.Path
+	r, by := a.callsOf(a.server, a.service).from(from), a.service.Path
 	isOpenTo := func(client intent.Path) bool {
 		return slices.ContainsFunc(r.NetworkPorts(client), func(p intent.ServicePort) bool { return p.Port == a.port.Port })
 	}
@@ -324,7 +324,7 @@ func (a *arrival) passNetworkPolicy() response.Outcome {
 		return allowed(response.CauseClient, a.client.Path, "the NetworkPolicy admits %s", a.name(a.client.Path))
 	}
 	selecting := r.NetworkClientsSelecting(plan.Caller{Namespace: a.app.namespace, Labels: a.app.labels()})
-	for client := range set.List(intent.KindClient, by) {
+	for client := range st.List(intent.KindClient, by) {
 		switch spec := client.Spec.(*intent.ClientSpec); {
 		case !isOpenTo(client.Path):
 		case slices.Contains(selecting, client.Path):
@@ -335,7 +335,7 @@ func (a *arrival) passNetworkPolicy() response.Outcome {
 	}
 	a.addNote("Only a NetworkPolicy refuses the call, and not every network plugin enforces those.")
 	if a.client == nil {
-		return a.explainUndeclared(set, a.inbound)
+		return a.explainUndeclared(st, a.service)
 	}
 	if from != a.pods.cluster && len(a.client.Spec.(*intent.ClientSpec).CIDRs) == 0 {
 		return refused(response.CauseIdentity, a.client.Path, a.editFix("Give the client cidrs", a.client.Path), "the NetworkPolicy knows callers from other clusters only by their addresses")
@@ -346,11 +346,11 @@ func (a *arrival) passNetworkPolicy() response.Outcome {
 // unevaluatedNetworkPolicies returns the raw NetworkPolicies that may apply to either end of the call.
 func (a *arrival) unevaluatedNetworkPolicies() []response.Unevaluated {
 	from := pods{cluster: a.cluster, namespace: a.app.namespace, labels: a.app.labels()}
-	return append(a.server.unevaluatedNetworkPolicies(a.pods, networkingv1.PolicyTypeIngress), a.surveyOn(from.cluster).unevaluatedNetworkPolicies(from, networkingv1.PolicyTypeEgress)...)
+	return append(a.server.unevaluatedNetworkPolicies(a.pods, networkingv1.PolicyTypeIngress), a.graphBuilderOn(from.cluster).unevaluatedNetworkPolicies(from, networkingv1.PolicyTypeEgress)...)
 }
 
 // unevaluatedNetworkPolicies returns the raw NetworkPolicies that may limit the connections of some pods in one direction.
-func (s *survey) unevaluatedNetworkPolicies(p pods, direction networkingv1.PolicyType) (out []response.Unevaluated) {
+func (s *graphBuilder) unevaluatedNetworkPolicies(p pods, direction networkingv1.PolicyType) (out []response.Unevaluated) {
 	for _, o := range s.rawObjectsIn(p.cluster, []string{p.namespace}, resource.NetworkPolicy) {
 		spec := networkPolicyOf(o)
 		applies := slices.Contains(spec.PolicyTypes, direction) || len(spec.PolicyTypes) == 0 && (direction == networkingv1.PolicyTypeIngress || len(spec.Egress) > 0)

@@ -45,23 +45,23 @@ func (all entrances) add(e entrance, client string, isFirstChoice bool) {
 	all[e][client] = all[e][client] || isFirstChoice
 }
 
-// Dependencies returns in which order clusters must get the changes between two Sets, sorted by
+// Dependencies returns in which order clusters must get the changes between two States, sorted by
 // client and server. units are those that the changes affect. The error is [ErrTooLarge] or that of ctx.
-func Dependencies(ctx context.Context, old, next *state.Set, units []intent.Path) ([]Dependency, error) {
+func Dependencies(ctx context.Context, old, next *state.State, units []intent.Path) ([]Dependency, error) {
 	return findDependencies(ctx, newFleet(nil, old, next), units)
 }
 
 func findDependencies(ctx context.Context, f *fleet, units []intent.Path) ([]Dependency, error) {
 	var clusters clusterLists
-	for _, set := range f.sets {
-		clusters.addUnits(set, units)
+	for _, st := range f.states {
+		clusters.addUnits(st, units)
 	}
 	f.choose(units, clusters.union())
-	before, err := findEntrances(ctx, newSurvey(f.sets[0], f), units)
+	before, err := findEntrances(ctx, newGraphBuilder(f.states[0], f), units)
 	if err != nil {
 		return nil, err
 	}
-	after, err := findEntrances(ctx, newSurvey(f.sets[1], f), units)
+	after, err := findEntrances(ctx, newGraphBuilder(f.states[1], f), units)
 	if err != nil {
 		return nil, err
 	}
@@ -91,21 +91,21 @@ func (all entrances) missingIn(others entrances, f *fleet, isAdded bool) []Depen
 }
 
 // findEntrances finds the entrances that the clients of some units use on other clusters.
-func findEntrances(ctx context.Context, s *survey, units []intent.Path) (entrances, error) {
+func findEntrances(ctx context.Context, s *graphBuilder, units []intent.Path) (entrances, error) {
 	out := entrances{}
-	for _, inbound := range inboundsOf(s.set, units) {
+	for _, service := range servicesOf(s.state, units) {
 		if err := ctx.Err(); err != nil {
 			return nil, err
 		}
-		c := s.newServiceCalls(inbound)
-		for client := range s.set.List(intent.KindClient, inbound.Path) {
+		c := s.newServiceCalls(service)
+		for client := range s.state.List(intent.KindClient, service.Path) {
 			callers := c.callersOf(client)
-			for _, cluster := range s.among(s.set.ClientClusters(client)) {
+			for _, cluster := range s.among(s.state.ClientClusters(client)) {
 				if s.work > maxWork {
 					return nil, ErrTooLarge
 				}
 				for _, from := range callers {
-					for _, port := range inbound.Spec.(*intent.InboundSpec).AllPorts() {
+					for _, port := range service.Spec.(*intent.ServiceSpec).AllPorts() {
 						c.addEntrances(out, from, cluster, port)
 					}
 				}
@@ -119,7 +119,7 @@ func findEntrances(ctx context.Context, s *survey, units []intent.Path) (entranc
 func (c *serviceCalls) addEntrances(out entrances, from caller, cluster intent.Path, port intent.ServicePort) {
 	r := c.from(cluster)
 	gatewayPorts := r.GatewayPorts()
-	id := from.identityOn(c.set, cluster)
+	id := from.identityOn(c.state, cluster)
 	_, byName := routesByName(r, from, cluster)
 	for _, route := range append(r.OfCaller(from.Caller, port), byName...) {
 		for _, share := range route.Shares {
@@ -138,7 +138,7 @@ func (c *serviceCalls) addEntrances(out entrances, from caller, cluster intent.P
 					add(entrance{gatewayPort: gatewayPorts[server]})
 					add(entrance{}) // a gateway has it along with any subset
 					add(entrance{subset: share.Subset})
-					if len(c.verdictAt(r, c.judgeOf(cluster, server), port, id, from.Caller).Allow) > 0 {
+					if len(c.verdictAt(r, c.representativeOf(cluster, server), port, id, from.Caller).Allow) > 0 {
 						add(entrance{caller: id})
 					}
 				}

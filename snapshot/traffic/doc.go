@@ -8,8 +8,8 @@
 //
 // Like clusters are surveyed once, and an answer has them as a [response.ClusterGroup].
 //
-//	likeness.go            says which clusters are alike; fleet.go chooses one of each kind
-//	survey.go              collects calls; servicecalls.go has those of one service
+//	class.go               says which clusters are alike; fleet.go chooses one of each kind
+//	graphbuilder.go        collects calls; servicecalls.go has those of one service
 //	rawobject.go           finds raw objects, and the pods that they select
 //	access.go              the verdict of a service's pods; evaluation.go has AuthorizationPolicy,
 //	                       audit.go its dry runs, and peerauthentication.go the TLS mode
@@ -17,11 +17,11 @@
 //	unevaluated.go         raw objects that route calls or extend proxies
 //	comparison.go          finds the units and clusters that a write concerns; change.go has its
 //	                       effect on calls, drain.go on open connections, and note.go the rest
-//	loss.go                the protection that a write takes from pods; inspection.go finds the pods,
+//	loss.go                the protection that a write takes from pods; policydiff.go finds the pods,
 //	                       and protection.go compares their policies
 //	explanation.go         explains one call, and callers.go all calls of a service; subject.go reads the question,
-//	                       inquiry.go has the confirmed configurations, and suggestion.go the fix
-//	trial.go               follows a call: hops.go to the service's cluster, decision.go through its
+//	                       query.go has the confirmed configurations, and suggestion.go the fix
+//	trace.go               follows a call: hops.go to the service's cluster, decision.go through its
 //	                       policies, and external.go out of the mesh; request.go matches requests
 //	sentence.go            all this in words; clustergroup.go names the clusters
 package traffic

@@ -20,33 +20,33 @@ const drainTime = "45 s"
 // has its policies, and its routes for TCP, in the filter chains of listeners. Envoy ends the connections
 // of a chain that changes, whoever the caller is.
 func (c *comparison) drains() (out []response.Drain) {
-	before, after, old, next := c.before, c.after, c.before.set, c.after.set
+	before, after, old, next := c.before, c.after, c.before.state, c.after.state
 	for _, path := range c.units {
 		was, is := old.Get(path), next.Get(path)
-		if path.Kind() != intent.KindInbound || was == nil && is == nil {
+		if path.Kind() != intent.KindService || was == nil && is == nil {
 			continue
 		}
-		s, inbound := after, is
+		s, service := after, is
 		if is == nil {
-			s, inbound = before, was
+			s, service = before, was
 		}
-		if !inbound.Spec.(*intent.InboundSpec).HasSidecar() {
+		if !service.Spec.(*intent.ServiceSpec).HasSidecar() {
 			continue
 		}
 		var servers, drained []string
-		for _, cluster := range s.among(s.set.ServerClusters(inbound)) {
-			isNewPlace := old.Get(cluster) == nil || was != nil && !old.IsAppOnCluster(path.Group(), was.Spec.(*intent.InboundSpec).App, old.Get(cluster))
+		for _, cluster := range s.among(s.state.ServerClusters(service)) {
+			isNewPlace := old.Get(cluster) == nil || was != nil && !old.IsAppOnCluster(path.Group(), was.Spec.(*intent.ServiceSpec).App, old.Get(cluster))
 			if isNewPlace || next.Get(cluster) == nil || !s.canSee(cluster, path) ||
-				!s.set.DataPlane(path.Group(), inbound.Spec.(*intent.InboundSpec).App, s.set.Get(cluster)).HasSidecars() {
+				!s.state.DataPlane(path.Group(), service.Spec.(*intent.ServiceSpec).App, s.state.Get(cluster)).HasSidecars() {
 				continue
 			}
 			servers = append(servers, cluster.ClusterName())
-			if c.hasOtherListener(s.podsOf(inbound, cluster)) {
+			if c.hasOtherListener(s.podsOf(service, cluster)) {
 				drained = append(drained, cluster.ClusterName())
 			}
 		}
 		add := func(clusters []string, format string) {
-			d := response.Drain{Intent: path, Host: s.set.Host(inbound), Clusters: c.groups.ofKinds(clusters)}
+			d := response.Drain{Intent: path, Host: s.state.Host(service), Clusters: c.groups.ofKinds(clusters)}
 			d.Text = fmt.Sprintf(format, d.Host, listClusters(d.Clusters), drainTime)
 			if len(clusters) > 0 && !slices.ContainsFunc(out, func(other response.Drain) bool { return other.Text == d.Text }) {
 				out = append(out, d)
@@ -60,14 +60,14 @@ func (c *comparison) drains() (out []response.Drain) {
 	return out
 }
 
-// hasOtherListener reports whether the changes replace the inbound listener of some pods, whose cluster is in both Sets.
+// hasOtherListener reports whether the changes replace the inbound listener of some pods, whose cluster is in both States.
 func (c *comparison) hasOtherListener(p pods) bool {
 	return !slices.Equal(c.before.listenerConfig(p), c.after.listenerConfig(p))
 }
 
 // listenerConfig returns the objects that are part of the inbound listener of some pods, in a form
 // that differs if the listener does.
-func (s *survey) listenerConfig(p pods) (out []string) {
+func (s *graphBuilder) listenerConfig(p pods) (out []string) {
 	policies := s.policiesOf(p)
 	for _, o := range slices.Concat(policies, s.rawObjectsOf(p, resource.EnvoyFilter, resource.WasmPlugin, resource.TrafficExtension)) {
 		switch {
@@ -78,7 +78,7 @@ func (s *survey) listenerConfig(p pods) (out []string) {
 			out = append(out, resource.MustMarshal(o.Spec))
 		}
 	}
-	root, authentications := plan.RootNamespace(clusterSpec(s.set, p.cluster)), ofType(policies, resource.PeerAuthentication)
+	root, authentications := plan.RootNamespace(clusterSpec(s.state, p.cluster)), ofType(policies, resource.PeerAuthentication)
 	general, _ := tlsModeAt(authentications, root, 0)
 	for _, port := range portsWithOwnMode(authentications) {
 		if mode, _ := tlsModeAt(authentications, root, port); mode != general {

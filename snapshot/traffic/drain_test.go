@@ -16,7 +16,7 @@ func TestDrains(t *testing.T) {
 	store := fleettest.Clusters(t, 3)
 	store.MustApply(t, fleettest.GroupOps(t, 0, fleettest.GroupSpec("shop", 0, 1))...)
 	store.MustApply(t, fleettest.ServiceOps(t, 0, 0)...)
-	web, db, tcp := fleettest.InboundPath(0, 0), fleettest.InboundPath(0, 1), fleettest.InboundSpec(1)
+	web, db, tcp := fleettest.ServicePath(0, 0), fleettest.ServicePath(0, 1), fleettest.ServiceSpec(1)
 	tcp.Protocol = "TCP"
 	spread := fleettest.GroupSpec("shop", 0, 1)
 	spread.Placements[1].Clusters = fleettest.ClusterRefs(1, 2)

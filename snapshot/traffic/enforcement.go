@@ -17,7 +17,7 @@ const notEnforced = "this is not enforced, because the service admits its identi
 // admitsIdentity reports whether an instance admits an identity, and workloads on a cluster could connect to it.
 // The cluster need not be registered.
 func (c *serviceCalls) admitsIdentity(id identity, cluster intent.Path, port intent.ServicePort) bool {
-	if !c.inbound.Spec.(*intent.InboundSpec).HasSidecar() {
+	if !c.service.Spec.(*intent.ServiceSpec).HasSidecar() {
 		return false
 	}
 	admits := func(server intent.Path) bool {
@@ -29,25 +29,25 @@ func (c *serviceCalls) admitsIdentity(id identity, cluster intent.Path, port int
 
 // exposedServers returns one of each kind of the servers whose east-west gateways lead to the service.
 func (c *serviceCalls) exposedServers() []intent.Path {
-	out, isKnown := c.exposed[c.inbound.Path]
+	out, isKnown := c.exposed[c.service.Path]
 	if isKnown {
 		return out
 	}
 	// Unless the scope is shared, all servers have the same callers, apart from themselves.
-	if c.reach.Scope().IsShared() || slices.ContainsFunc(c.servers[:min(2, len(c.servers))], c.hasRemoteCallers) {
+	if c.visibility.Scope().IsShared() || slices.ContainsFunc(c.servers[:min(2, len(c.servers))], c.hasRemoteCallers) {
 		for _, kind := range c.divide(c.servers) {
-			if plan.HasEastWestGateway(c.set.Get(kind[0])) && c.hasRemoteCallers(kind[0]) {
+			if plan.HasEastWestGateway(c.state.Get(kind[0])) && c.hasRemoteCallers(kind[0]) {
 				out = append(out, kind[0])
 			}
 		}
 	}
-	c.exposed[c.inbound.Path] = out
+	c.exposed[c.service.Path] = out
 	return out
 }
 
 func (c *serviceCalls) hasRemoteCallers(server intent.Path) bool {
-	for client := range c.set.List(intent.KindClient, c.inbound.Path) {
-		if slices.ContainsFunc(c.reach.RemoteCallersOf(client, server), func(caller intent.Path) bool { return caller != server }) {
+	for client := range c.state.List(intent.KindClient, c.service.Path) {
+		if slices.ContainsFunc(c.visibility.RemoteCallersOf(client, server), func(caller intent.Path) bool { return caller != server }) {
 			return true
 		}
 	}
@@ -56,19 +56,19 @@ func (c *serviceCalls) hasRemoteCallers(server intent.Path) bool {
 
 // isStillAdmitted reports whether a change ends the calls of a client from a cluster, and the service admits the
 // identity that they had.
-func isStillAdmitted(key callKey, cluster intent.Path, before, after *survey) bool {
+func isStillAdmitted(key callKey, cluster intent.Path, before, after *graphBuilder) bool {
 	call := before.calls[key]
-	inbound := after.set.Get(call.intent)
-	if before.nodes[key.from].Kind != response.NodeApp || key.identity == "" || before.set.Get(cluster) == nil || inbound == nil {
+	service := after.state.Get(call.intent)
+	if before.nodes[key.from].Kind != response.NodeApp || key.identity == "" || before.state.Get(cluster) == nil || service == nil {
 		return false
 	}
-	c, ports := after.newServiceCalls(inbound), inbound.Spec.(*intent.InboundSpec).AllPorts()
+	c, ports := after.newServiceCalls(service), service.Spec.(*intent.ServiceSpec).AllPorts()
 	isSame := func(other caller) bool {
 		return other.Namespace == call.caller.Namespace && other.account == call.caller.account
 	}
-	if client := after.set.Get(call.caller.Client); client != nil && contains(after.set.ClientClusters(client), cluster) && slices.ContainsFunc(c.callersOf(client), isSame) {
+	if client := after.state.Get(call.caller.Client); client != nil && contains(after.state.ClientClusters(client), cluster) && slices.ContainsFunc(c.callersOf(client), isSame) {
 		return false // it is still a client, and has only lost one of the service's names
 	}
 	i := slices.IndexFunc(ports, func(p intent.ServicePort) bool { return p.Port == key.port })
-	return i >= 0 && c.admitsIdentity(call.caller.identityOn(before.set, cluster), cluster, ports[i])
+	return i >= 0 && c.admitsIdentity(call.caller.identityOn(before.state, cluster), cluster, ports[i])
 }

@@ -46,11 +46,11 @@ func TestUnenforcedClusters(t *testing.T) {
 		}
 		store := fleettest.NewMemoryStore()
 		store.MustApply(t, cluster(0, "r1", "center"), cluster(1, "r1", "shop"), cluster(2, "r1", "shop"), cluster(3, "r1", "shop"), cluster(4, "r1", "shop"))
-		group, inbound := fleettest.GroupSpec("shop", 0, 1), fleettest.InboundSpec(0)
+		group, service := fleettest.GroupSpec("shop", 0, 1), fleettest.ServiceSpec(0)
 		group.Placements[1] = intent.Placement{App: "client", Selector: &intent.Selector{MatchLabels: map[string]string{"tier": "shop"}}}
-		inbound.Scope = intent.ScopeRegion
+		service.Scope = intent.ScopeRegion
 		store.MustApply(t, fleettest.GroupOps(t, 0, group)...)
-		store.MustApply(t, append(fleettest.ServiceOps(t, 0, 0), fleettest.PutOp(t, fleettest.InboundPath(0, 0), inbound))...)
+		store.MustApply(t, append(fleettest.ServiceOps(t, 0, 0), fleettest.PutOp(t, fleettest.ServicePath(0, 0), service))...)
 		old, next, changes := store.MustChange(t, map[string]intent.Op{
 			"label": cluster(1, "r1", "closed"), "deletion": fleettest.RemoveOp(fleettest.ClusterPath(1)), "region": cluster(1, "r2", "shop"),
 		}[test.change])

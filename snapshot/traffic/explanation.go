@@ -13,8 +13,8 @@ import (
 )
 
 // Explain says whether a call succeeds, and why. An error in the question is an [intent.Error].
-func Explain(ctx context.Context, sources Inquiry, q Question) (*response.Explanation, error) {
-	in := newInquiry(sources)
+func Explain(ctx context.Context, sources QueryContext, q Question) (*response.Explanation, error) {
+	in := newCallQuery(sources)
 	s, err := in.newSubject(&q)
 	if err != nil {
 		return nil, err
@@ -38,10 +38,10 @@ func Explain(ctx context.Context, sources Inquiry, q Question) (*response.Explan
 	return e, in.suggest(ctx, e, intended)
 }
 
-// withRollouts returns a Set as it will be when its running rollouts have succeeded.
-func withRollouts(set *state.Set) *state.Set {
-	out := set
-	for _, o := range set.ActiveRollouts() {
+// withRollouts returns a State as it will be when its running rollouts have succeeded.
+func withRollouts(st *state.State) *state.State {
+	out := st
+	for _, o := range st.ActiveRollouts() {
 		if o.Spec.(*intent.RolloutSpec).Progress.Phase != waves.RollingBack {
 			out = out.WithRollout(o)
 		}
@@ -50,7 +50,7 @@ func withRollouts(set *state.Set) *state.Set {
 }
 
 // explain judges a call twice: by the configuration that each cluster has confirmed, and by the latest intents.
-func (in *inquiry) explain(s *subject) (e *response.Explanation, intended *trial) {
+func (in *callQuery) explain(s *subject) (e *response.Explanation, intended *trace) {
 	actual := in.try(s, nil)
 	e = &response.Explanation{
 		Client: s.app.fullName(), Identity: identity{namespace: s.app.namespace, account: s.app.account}.String(), Cluster: s.cluster.ClusterName(),
@@ -60,7 +60,7 @@ func (in *inquiry) explain(s *subject) (e *response.Explanation, intended *trial
 	var behind []string
 	for _, cluster := range actual.judged {
 		c := in.confirmationOf(cluster)
-		if e.Clusters = append(e.Clusters, c); !c.IsCurrent || in.confirmedSet(cluster) != in.latest {
+		if e.Clusters = append(e.Clusters, c); !c.IsCurrent || in.confirmedState(cluster) != in.latest {
 			behind = append(behind, c.Cluster)
 		}
 	}
@@ -107,7 +107,7 @@ func changedHops(before, after []response.Destination) []response.Hop {
 }
 
 // outdated returns an outcome that holds only because a cluster lacks a change.
-func (in *inquiry) outdated(o response.Outcome, cluster intent.Path) response.Outcome {
+func (in *callQuery) outdated(o response.Outcome, cluster intent.Path) response.Outcome {
 	c := in.confirmationOf(cluster)
 	reason := fmt.Sprintf("%s still has revision %s", c.Cluster, c.Revision)
 	o.Cause, o.Fix = response.CauseOutdated, connectFix(c.Cluster)

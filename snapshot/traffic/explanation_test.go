@@ -20,16 +20,16 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// inquiryOf returns an inquiry in which each cluster has confirmed a Set, unless it has another revision.
-func inquiryOf(set *state.Set, behind map[intent.Path]intent.Revision) Inquiry {
-	return Inquiry{
-		Set: set, CanSee: func(intent.Path, ...intent.Path) bool { return true },
+// callQueryOf returns a query in which each cluster has confirmed a State, unless it has another revision.
+func callQueryOf(st *state.State, behind map[intent.Path]intent.Revision) QueryContext {
+	return QueryContext{
+		State: st, CanSee: func(intent.Path, ...intent.Path) bool { return true },
 		ExplainUnknown: func(intent.Path, intent.Revision) string { return "" },
 		Confirmed: func(clusters ...intent.Path) map[intent.Path]intent.Revision {
 			out := map[intent.Path]intent.Revision{}
 			for _, cluster := range clusters {
 				if out[cluster] = behind[cluster]; out[cluster] == 0 {
-					out[cluster] = set.Revision()
+					out[cluster] = st.Revision()
 				}
 			}
 			return out
@@ -38,23 +38,23 @@ func inquiryOf(set *state.Set, behind map[intent.Path]intent.Revision) Inquiry {
 }
 
 // exampleFleets returns the fleets of package generate's tests, and some random ones. With -short it has fewer.
-func exampleFleets(t *testing.T) map[string]*state.Set {
+func exampleFleets(t *testing.T) map[string]*state.State {
 	files, err := filepath.Glob("../generate/testdata/*/in.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
-	sets := map[string]*state.Set{}
+	states := map[string]*state.State{}
 	for i, file := range files {
 		if i%4 == 0 || !testing.Short() {
-			sets[file] = fleettest.ReadFleet(t, file)
+			states[file] = fleettest.ReadFleet(t, file)
 		}
 	}
 	const sharedLabelSeed = 12133987222198780730 // two clients of a service without a sidecar have the same label
 	for _, seed := range append(fleettest.FleetSeeds(), sharedLabelSeed) {
 		size := fleettest.FleetSize{Clusters: 4, Groups: 3, PerGroup: 3, Namespaces: 2}
-		sets[fmt.Sprint("-fleet-seed ", seed)] = fleettest.RandomFleet(t, fleettest.SeededDice(seed), size, fleettest.NewTally()).Store.Set()
+		states[fmt.Sprint("-fleet-seed ", seed)] = fleettest.RandomFleet(t, fleettest.SeededDice(seed), size, fleettest.NewTally()).Store.State()
 	}
-	return sets
+	return states
 }
 
 // TestExplanationsAgreeWithGraph asks about each call in some graphs.
@@ -62,13 +62,13 @@ func exampleFleets(t *testing.T) map[string]*state.Set {
 // unless the graph too has an instance that refuses it: the call may go there first.
 func TestExplanationsAgreeWithGraph(t *testing.T) {
 	verdicts := map[response.Verdict]int{}
-	for name, set := range exampleFleets(t) {
-		g, err := NewGraph(t.Context(), set, Query{})
+	for name, st := range exampleFleets(t) {
+		g, err := NewGraph(t.Context(), st, Query{})
 		if err != nil {
 			t.Fatal(err)
 		}
-		for service := range set.List(intent.KindInbound, "") {
-			if _, err := ListCallers(t.Context(), inquiryOf(set, nil), Question{Service: service.Path}); err != nil {
+		for service := range st.List(intent.KindService, "") {
+			if _, err := ListCallers(t.Context(), callQueryOf(st, nil), Question{Service: service.Path}); err != nil {
 				t.Fatalf("%s: the callers of %s: %v", name, service.Path, err)
 			}
 		}
@@ -80,7 +80,7 @@ func TestExplanationsAgreeWithGraph(t *testing.T) {
 			for _, way := range call.Ways {
 				for _, cluster := range response.ExpandClusters(way.Clusters, g.ClusterGroups) {
 					q := Question{Client: document.FullName(intent.Path(group)) + "/" + app, Service: call.Intent, Cluster: intent.ParseClusterName(cluster), Port: call.Port}
-					e, err := Explain(t.Context(), inquiryOf(set, nil), q)
+					e, err := Explain(t.Context(), callQueryOf(st, nil), q)
 					if err != nil {
 						t.Fatalf("%s: %+v: %v", name, q, err)
 					}
@@ -106,36 +106,36 @@ func TestExplanationsAgreeWithGraph(t *testing.T) {
 // document. The app is no longer refused then, and no other call is lost.
 func TestSuggestionsRevokeNothing(t *testing.T) {
 	count := 0
-	for name, set := range exampleFleets(t) {
-		for _, service := range slices.AppendSeq(slices.Collect(set.List(intent.KindInbound, "")), set.List(intent.KindOutbound, "")) {
+	for name, st := range exampleFleets(t) {
+		for _, service := range slices.AppendSeq(slices.Collect(st.List(intent.KindService, "")), st.List(intent.KindExternalService, "")) {
 			group := service.Path.Group()
-			for _, p := range set.Get(group).Spec.(*intent.GroupSpec).Placements {
-				clusters := set.ClustersOfApp(group, p.App)
+			for _, p := range st.Get(group).Spec.(*intent.GroupSpec).Placements {
+				clusters := st.ClustersOfApp(group, p.App)
 				if len(clusters) == 0 {
 					continue
 				}
 				q := Question{Client: document.FullName(group) + "/" + p.App, Service: service.Path, Cluster: clusters[0], Method: "PATCH", Path: "/new"}
-				if e, err := Explain(t.Context(), inquiryOf(set, nil), q); err != nil {
+				if e, err := Explain(t.Context(), callQueryOf(st, nil), q); err != nil {
 					t.Fatalf("%s: %+v: %v", name, q, err)
 				} else if e.Document == "" {
 					continue
 				}
 				count++
-				in := newInquiry(inquiryOf(set, nil))
+				in := newCallQuery(callQueryOf(st, nil))
 				s, _ := in.newSubject(&q)
 				var ops []intent.Op
 				for _, o := range in.try(s, nil).missingObjects() {
 					o.Normalize()
 					ops = append(ops, intent.Op{Method: intent.Create, Path: o.Path, Object: o})
 				}
-				next, result, err := rules.Apply(set, rules.Command{Kind: rules.Transact, At: fleettest.Epoch.AddDate(1, 0, 0), Ops: ops})
+				next, result, err := rules.Apply(st, rules.Command{Kind: rules.Transact, At: fleettest.Epoch.AddDate(1, 0, 0), Ops: ops})
 				if err != nil {
 					t.Fatalf("%s: %+v: %v", name, q, err)
 				}
-				if e, err := Explain(t.Context(), inquiryOf(next, nil), q); err != nil || e.Verdict == response.VerdictRefused {
+				if e, err := Explain(t.Context(), callQueryOf(next, nil), q); err != nil || e.Verdict == response.VerdictRefused {
 					t.Errorf("%s: with the document, %+v is %+v: %v", name, q, e, err)
 				}
-				changes, err := Compare(t.Context(), set, next, result.Changes, nil)
+				changes, err := Compare(t.Context(), st, next, result.Changes, nil)
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -144,7 +144,7 @@ func TestSuggestionsRevokeNothing(t *testing.T) {
 						t.Errorf("%s: with the document for %+v, %s", name, q, c.Text)
 					}
 				}
-				if losses := must(Losses(t.Context(), diff.New(set, next, result.Changes), nil, nil)); len(losses.Effects) > 0 {
+				if losses := must(Losses(t.Context(), diff.New(st, next, result.Changes), nil, nil)); len(losses.Effects) > 0 {
 					t.Errorf("%s: the document for %+v needs a confirmation: %v", name, q, losses)
 				}
 			}
@@ -158,11 +158,11 @@ func TestSuggestionsRevokeNothing(t *testing.T) {
 // TestExplanationInLargeFleet has a data center call all shops, of which the nearest 35 come first.
 func TestExplanationInLargeFleet(t *testing.T) {
 	store := fleettest.Shops(t, fleettest.Chain{Shops: 140, HasGateways: true, HasTrustDomains: true})
-	service, old := fleettest.ChainInbound("local-0"), store.Set().Revision()
+	service, old := fleettest.ChainService("local-0"), store.State().Revision()
 	spec := &intent.ClientSpec{App: "central-9", AppLabel: "app=central-9", Namespaces: []string{}, CIDRs: []string{}, ServiceAccount: "central-9"}
 	store.MustApply(t, fleettest.PutOp(t, service+"/clients/central-9", spec))
 	describe := func(behind map[intent.Path]intent.Revision) (out []string) {
-		e, err := Explain(t.Context(), inquiryOf(store.Set(), behind), Question{Client: "central-9", Service: service, Cluster: fleettest.DataCenterPath(0)})
+		e, err := Explain(t.Context(), callQueryOf(store.State(), behind), Question{Client: "central-9", Service: service, Cluster: fleettest.DataCenterPath(0)})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -182,13 +182,13 @@ func TestExplanationInLargeFleet(t *testing.T) {
 	scattered := map[intent.Path]intent.Revision{}
 	for i := range 140 {
 		store.MustApply(t, fleettest.PutOp(t, service+"/clients/central-9", spec, "round", fmt.Sprint(i)))
-		scattered[fleettest.ShopPath(i)] = store.Set().Revision()
+		scattered[fleettest.ShopPath(i)] = store.State().Revision()
 	}
 	if got := describe(scattered)[0]; got != "unknown TooManyClusters" {
 		t.Errorf("with a revision for each shop, the call is %s", got)
 	}
 
-	callers, err := ListCallers(t.Context(), inquiryOf(store.Set(), nil), Question{Service: fleettest.ChainInbound("central-0")})
+	callers, err := ListCallers(t.Context(), callQueryOf(store.State(), nil), Question{Service: fleettest.ChainService("central-0")})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -218,42 +218,42 @@ func FuzzRequest(f *testing.F) {
 	})
 }
 
-// TestSuggestedOutbound checks that an app gets the settings of the named external service, wherever that is in
+// TestSuggestedExternalService checks that an app gets the settings of the named external service, wherever that is in
 // force, and for its own pods alone. The stored settings must be copied, because other requests read them.
-func TestSuggestedOutbound(t *testing.T) {
+func TestSuggestedExternalService(t *testing.T) {
 	store := fleettest.Shops(t, fleettest.Chain{Shops: 1})
-	outbound := fleettest.ChainInbound("local-0").Parent() + "/outbound-intents/maps"
-	spec := intent.OutboundSpec{
+	external := fleettest.ChainService("local-0").Parent() + "/outbound-intents/maps"
+	spec := intent.ExternalServiceSpec{
 		App: "central-0", AppLabel: "app=central-0", ExternalServiceName: "maps.example.com", Port: 80, Protocol: "HTTP", Resolution: "DNS",
-		TLS: &intent.OutboundTLS{Mode: intent.TLSSimple}, EgressGateway: true,
+		TLS: &intent.ExternalServiceTLS{Mode: intent.TLSSimple}, EgressGateway: true,
 	}
-	store.MustApply(t, fleettest.PutOp(t, outbound, new(spec)))
-	in := newInquiry(inquiryOf(store.Set(), nil))
-	s, err := in.newSubject(&Question{Client: "new", Service: outbound, Cluster: fleettest.ShopPath(0)})
+	store.MustApply(t, fleettest.PutOp(t, external, new(spec)))
+	in := newCallQuery(callQueryOf(store.State(), nil))
+	s, err := in.newSubject(&Question{Client: "new", Service: external, Cluster: fleettest.ShopPath(0)})
 	if err != nil {
 		t.Fatal(err)
 	}
 	objects := in.try(s, nil).missingObjects()
-	got := objects[len(objects)-1].Spec.(*intent.OutboundSpec)
+	got := objects[len(objects)-1].Spec.(*intent.ExternalServiceSpec)
 	spec.App, spec.AppLabel = "new", "app=new"
 	if diff := cmp.Diff(&spec, got); diff != "" {
 		t.Errorf("the suggestion (-want +got):\n%s", diff)
 	}
-	if got.TLS == store.Set().Get(outbound).Spec.(*intent.OutboundSpec).TLS {
+	if got.TLS == store.State().Get(external).Spec.(*intent.ExternalServiceSpec).TLS {
 		t.Error("the suggestion shares its TLS settings with the store")
 	}
 }
 
 // TestSuggestionForAuditedService checks that the client stays limited to the call when the audit ends.
 func TestSuggestionForAuditedService(t *testing.T) {
-	store, service := fleettest.Shops(t, fleettest.Chain{Shops: 1, HasGateways: true}), fleettest.ChainInbound("central-0")
-	spec := *store.Set().Get(service).Spec.(*intent.InboundSpec)
+	store, service := fleettest.Shops(t, fleettest.Chain{Shops: 1, HasGateways: true}), fleettest.ChainService("central-0")
+	spec := *store.State().Get(service).Spec.(*intent.ServiceSpec)
 	spec.Authorization = intent.AuthorizeAudit
 	store.MustApply(t, fleettest.PutOp(t, service, &spec))
-	for client := range store.Set().List(intent.KindClient, service) {
+	for client := range store.State().List(intent.KindClient, service) {
 		store.MustApply(t, intent.Op{Method: intent.Delete, Path: client.Path, Cascade: true})
 	}
-	e, err := Explain(t.Context(), inquiryOf(store.Set(), nil), Question{Client: "local-1", Service: service, Method: "GET", Path: "/items"})
+	e, err := Explain(t.Context(), callQueryOf(store.State(), nil), Question{Client: "local-1", Service: service, Method: "GET", Path: "/items"})
 	if err != nil || !strings.Contains(e.Document, "GET /items") {
 		t.Errorf("the answer is %+v: %v", e, err)
 	}
@@ -261,12 +261,12 @@ func TestSuggestionForAuditedService(t *testing.T) {
 
 // TestExplanationWithFailover has the nearest data center lack the gateway's route, so that proxies turn to the other.
 func TestExplanationWithFailover(t *testing.T) {
-	store, service := fleettest.Shops(t, fleettest.Chain{Shops: 1, HasGateways: true}), fleettest.ChainInbound("central-0")
-	old, spec := store.Set().Revision(), *store.Set().Get(service).Spec.(*intent.InboundSpec)
+	store, service := fleettest.Shops(t, fleettest.Chain{Shops: 1, HasGateways: true}), fleettest.ChainService("central-0")
+	old, spec := store.State().Revision(), *store.State().Get(service).Spec.(*intent.ServiceSpec)
 	spec.Port++
 	store.MustApply(t, fleettest.PutOp(t, service, &spec))
 	behind := map[intent.Path]intent.Revision{fleettest.DataCenterPath(0): old}
-	e, err := Explain(t.Context(), inquiryOf(store.Set(), behind), Question{Client: "local-0", Service: service})
+	e, err := Explain(t.Context(), callQueryOf(store.State(), behind), Question{Client: "local-0", Service: service})
 	if err != nil || e.Verdict != response.VerdictUnknown || e.Cause != response.CauseNoGatewayRoute || !e.Destinations[1].IsFailover {
 		t.Errorf("the answer is %+v: %v", e, err)
 	}

@@ -13,14 +13,14 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// outboundsIn returns the outbounds that give the app's namespace on its cluster the called host and port. Those
+// externalServicesIn returns the external services that give the app's namespace on its cluster the called host and port. Those
 // of the app come first. Port 0 stands for any.
-func (s *subject) outboundsIn(set *state.Set) []*intent.Object {
+func (s *subject) externalServicesIn(st *state.State) []*intent.Object {
 	var own, others []*intent.Object
-	for _, group := range set.GroupsInNamespace(s.app.namespace, s.cluster) {
-		for o := range set.List(intent.KindOutbound, group.Path) {
-			switch spec := o.Spec.(*intent.OutboundSpec); {
-			case cmp.Or(s.port.Port, spec.Port) != spec.Port || !matchesHost(s.host, spec.ExternalServiceName) || !plan.Concerns(set, o, set.Get(s.cluster)):
+	for _, group := range st.GroupsInNamespace(s.app.namespace, s.cluster) {
+		for o := range st.List(intent.KindExternalService, group.Path) {
+			switch spec := o.Spec.(*intent.ExternalServiceSpec); {
+			case cmp.Or(s.port.Port, spec.Port) != spec.Port || !matchesHost(s.host, spec.ExternalServiceName) || !plan.Concerns(st, o, st.Get(s.cluster)):
 			case group.Path == s.app.group && spec.App == s.app.name:
 				own = append(own, o)
 			default:
@@ -31,15 +31,15 @@ func (s *subject) outboundsIn(set *state.Set) []*intent.Object {
 	return append(own, others...)
 }
 
-// findOutbound completes a subject whose host is outside the mesh. An undeclared host speaks HTTP if the
+// findExternalService completes a subject whose host is outside the mesh. An undeclared host speaks HTTP if the
 // question has a request or port 80, and else HTTPS at port 443.
-func (in *inquiry) findOutbound(s *subject) {
-	outbounds := slices.DeleteFunc(s.outboundsIn(s.known), func(o *intent.Object) bool { return !in.canRead(o.Path) })
+func (in *callQuery) findExternalService(s *subject) {
+	externals := slices.DeleteFunc(s.externalServicesIn(s.known), func(o *intent.Object) bool { return !in.canRead(o.Path) })
 	switch {
-	case len(outbounds) > 0:
-		spec := outbounds[0].Spec.(*intent.OutboundSpec)
-		s.service, s.port = outbounds[0], intent.ServicePort{Port: spec.Port, Protocol: spec.Protocol}
-	case s.service != nil && s.service.Spec.(*intent.OutboundSpec).Port == s.port.Port:
+	case len(externals) > 0:
+		spec := externals[0].Spec.(*intent.ExternalServiceSpec)
+		s.service, s.port = externals[0], intent.ServicePort{Port: spec.Port, Protocol: spec.Protocol}
+	case s.service != nil && s.service.Spec.(*intent.ExternalServiceSpec).Port == s.port.Port:
 	case s.port.Port == 80 || s.port.Port != 443 && s.request.path != "":
 		s.port = intent.ServicePort{Port: cmp.Or(s.port.Port, 80), Protocol: "HTTP"}
 	case s.port.Port == 0 || s.port.Port == 443:
@@ -50,26 +50,26 @@ func (in *inquiry) findOutbound(s *subject) {
 }
 
 // leaveMesh returns the hops of a call to a host outside the mesh.
-func (t *trial) leaveMesh(s *survey) (hops []response.Hop) {
+func (t *trace) leaveMesh(s *graphBuilder) (hops []response.Hop) {
 	add := func(kind response.HopKind, o response.Outcome) []response.Hop {
 		hops = append(hops, t.newHop(kind, t.cluster, o))
 		return hops
 	}
-	from, record := pods{cluster: t.cluster, namespace: t.app.namespace, labels: t.app.labels()}, s.set.Get(t.cluster)
+	from, record := pods{cluster: t.cluster, namespace: t.app.namespace, labels: t.app.labels()}, s.state.Get(t.cluster)
 	unevaluated := slices.Concat(s.unevaluatedForHost(from, hostUse{host: t.host, ruleNamespace: from.namespace}), s.unevaluatedAtProxy(from, false),
 		s.unevaluatedNetworkPolicies(from, networkingv1.PolicyTypeEgress))
-	outbounds := t.outboundsIn(s.set)
-	if len(outbounds) == 0 {
+	externals := t.externalServicesIn(s.state)
+	if len(externals) == 0 {
 		return add(response.HopName, unlessUnevaluated(unknown(response.CauseUndeclaredHost, "", "",
 			"no intent gives %s the host %s:%d, so the call passes only if the mesh's outboundTrafficPolicy is ALLOW_ANY", &t.app, t.host, t.port.Port), unevaluated))
 	}
-	outbound := outbounds[max(0, slices.IndexFunc(outbounds, func(o *intent.Object) bool { return t.mayUse(s.set, o) }))]
-	spec, name := outbound.Spec.(*intent.OutboundSpec), t.name(outbound.Path)
+	external := externals[max(0, slices.IndexFunc(externals, func(o *intent.Object) bool { return t.mayUse(s.state, o) }))]
+	spec, name := external.Spec.(*intent.ExternalServiceSpec), t.name(external.Path)
 	add(response.HopName, unlessUnevaluated(passes("%s knows the host %s", &t.app, t.host), unevaluated))
-	if reason := plan.ExternalCallRefusal(s.set, outbound, record); reason != "" {
-		return add(response.HopRoute, refused(response.CauseNoEndpoints, outbound.Path, "", "%s", reason))
+	if reason := plan.ExternalCallRejection(s.state, external, record); reason != "" {
+		return add(response.HopRoute, refused(response.CauseNoEndpoints, external.Path, "", "%s", reason))
 	}
-	gateway, canLeave := plan.EgressGateway(outbound, record)
+	gateway, canLeave := plan.EgressGateway(external, record)
 	switch {
 	case !canLeave:
 		return add(response.HopGateway, refused(response.CauseNoGateway, t.cluster, t.editFix("Add one to its gateways", t.cluster), "%s has no egress gateway that can be used", t.cluster.ClusterName()))
@@ -82,30 +82,30 @@ func (t *trial) leaveMesh(s *survey) (hops []response.Hop) {
 		add(response.HopTLS, passes("the mesh opens %s TLS", strings.ToLower(spec.TLS.Mode)))
 	}
 	t.addNote("The host is outside the mesh, and may refuse the call itself.")
-	switch refusal := plan.CredentialRefusal(s.set, outbound); {
-	case !t.mayUse(s.set, outbound) && gateway != nil:
-		return add(response.HopPolicy, refused(response.CauseNotAClient, outbound.Path, "", "%s is for another app than %s", name, &t.app))
-	case !t.mayUse(s.set, outbound):
-		return add(response.HopPolicy, unknown(response.CauseUndeclaredHost, outbound.Path, "", "%s is for another app, whose settings %s may not get", name, &t.app))
-	case refusal != "":
-		return add(response.HopPolicy, refused(response.CauseIdentity, outbound.Path, "", "%s", refusal))
-	case !t.isOwn(outbound):
-		return add(response.HopPolicy, allowed(response.CauseSharedIdentity, outbound.Path, "%s is for another app, and proxies can't tell %s from it", name, &t.app))
+	switch rejection := plan.CredentialRejection(s.state, external); {
+	case !t.mayUse(s.state, external) && gateway != nil:
+		return add(response.HopPolicy, refused(response.CauseNotAClient, external.Path, "", "%s is for another app than %s", name, &t.app))
+	case !t.mayUse(s.state, external):
+		return add(response.HopPolicy, unknown(response.CauseUndeclaredHost, external.Path, "", "%s is for another app, whose settings %s may not get", name, &t.app))
+	case rejection != "":
+		return add(response.HopPolicy, refused(response.CauseIdentity, external.Path, "", "%s", rejection))
+	case !t.isOwn(external):
+		return add(response.HopPolicy, allowed(response.CauseSharedIdentity, external.Path, "%s is for another app, and proxies can't tell %s from it", name, &t.app))
 	}
-	return add(response.HopPolicy, allowed(response.CauseClient, outbound.Path, "%s allows the call", name))
+	return add(response.HopPolicy, allowed(response.CauseClient, external.Path, "%s allows the call", name))
 }
 
-func (s *subject) isOwn(outbound *intent.Object) bool {
-	return outbound.Path.Group() == s.app.group && outbound.Spec.(*intent.OutboundSpec).App == s.app.name
+func (s *subject) isOwn(external *intent.Object) bool {
+	return external.Path.Group() == s.app.group && external.Spec.(*intent.ExternalServiceSpec).App == s.app.name
 }
 
-// mayUse reports whether the app gets the settings of an outbound in its namespace. Only an egress gateway
+// mayUse reports whether the app gets the settings of an external service in its namespace. Only an egress gateway
 // and credentials tell apps apart.
-func (s *subject) mayUse(set *state.Set, outbound *intent.Object) bool {
-	spec := outbound.Spec.(*intent.OutboundSpec)
-	if s.isOwn(outbound) || !spec.EgressGateway && !spec.HasCredentials() {
+func (s *subject) mayUse(st *state.State, external *intent.Object) bool {
+	spec := external.Spec.(*intent.ExternalServiceSpec)
+	if s.isOwn(external) || !spec.EgressGateway && !spec.HasCredentials() {
 		return true
 	}
-	account := set.Get(outbound.Path.Group()).Spec.(*intent.GroupSpec).ServiceAccounts[spec.App]
+	account := st.Get(external.Path.Group()).Spec.(*intent.GroupSpec).ServiceAccounts[spec.App]
 	return cmp.Or(spec.AppLabel, s.app.appLabel) == s.app.appLabel && cmp.Or(account, s.app.account) == s.app.account
 }

@@ -17,8 +17,8 @@ const minKind = response.MaxNamedClusters + 2
 // A fleet has the clusters whose calls are surveyed. Of like clusters only the first is, which is their
 // representative.
 type fleet struct {
-	*likeness
-	minKind int // tests raise it, to survey each cluster alone
+	*callClassifier
+	minKind int // tests raise it, to graph builder each cluster alone
 
 	apart           map[intent.Path]bool // clusters that a route or the question names
 	representatives []intent.Path        // in path order
@@ -28,21 +28,21 @@ type fleet struct {
 }
 
 // newFleet returns a fleet without clusters. canSee is as in a [Query].
-func newFleet(canSee func(intent.Path, ...intent.Path) bool, sets ...*state.Set) *fleet {
+func newFleet(canSee func(intent.Path, ...intent.Path) bool, states ...*state.State) *fleet {
 	if canSee == nil {
 		canSee = func(intent.Path, ...intent.Path) bool { return true }
 	}
 	return &fleet{
-		likeness: newLikeness(canSee, sets), minKind: minKind, apart: map[intent.Path]bool{},
+		callClassifier: newCallClassifier(canSee, states), minKind: minKind, apart: map[intent.Path]bool{},
 		members: map[string][]intent.Path{}, representative: map[string]string{}, standIns: map[int][]intent.Path{},
 	}
 }
 
 // choose sets the clusters, which are in path order, from which the calls of some units are surveyed.
 func (f *fleet) choose(units, clusters []intent.Path) {
-	for _, set := range f.sets {
-		for _, inbound := range inboundsOf(set, units) {
-			for _, cluster := range routedClusters(set, inbound) {
+	for _, st := range f.states {
+		for _, service := range servicesOf(st, units) {
+			for _, cluster := range routedClusters(st, service) {
 				f.apart[cluster] = true
 			}
 		}
@@ -58,12 +58,12 @@ func (f *fleet) choose(units, clusters []intent.Path) {
 }
 
 // routedClusters lists the clusters that the routes of a service treat individually.
-func routedClusters(set *state.Set, inbound *intent.Object) (out []intent.Path) {
-	inbounds := set.InboundsOfService(inbound)
-	if spec := intent.ServiceSpec(inbounds); spec.HasLocality() && len(spec.TrafficPolicy.Locality.Weights) > 0 {
-		out = set.ServerClusters(inbound)
+func routedClusters(st *state.State, service *intent.Object) (out []intent.Path) {
+	services := st.IntentsOfService(service)
+	if spec := intent.MergeServiceSpecs(services); spec.HasLocality() && len(spec.TrafficPolicy.Locality.Weights) > 0 {
+		out = st.ServerClusters(service)
 	}
-	for _, rule := range plan.RoutingRules(set, inbounds) {
+	for _, rule := range plan.RoutingRules(st, services) {
 		for _, split := range rule.Spec.Split {
 			if split.Cluster != "" {
 				out = append(out, intent.ParseClusterName(split.Cluster))
@@ -143,42 +143,42 @@ func (c *clusterLists) add(list []intent.Path) {
 func (c *clusterLists) union() []intent.Path { return sorted.Unique(slices.Concat(c.lists...)) }
 
 // addUnits adds the clusters that make or answer the calls of some units.
-func (c *clusterLists) addUnits(set *state.Set, units []intent.Path) {
+func (c *clusterLists) addUnits(st *state.State, units []intent.Path) {
 	for _, path := range units {
-		switch unit := set.Get(path); {
+		switch unit := st.Get(path); {
 		case unit == nil:
-		case unit.Kind() == intent.KindOutbound:
-			c.add(set.OutboundClusters(unit))
-		case unit.Kind() == intent.KindInbound:
-			c.add(set.ServerClusters(unit))
-			for client := range set.List(intent.KindClient, path) {
-				c.add(set.ClientClusters(client))
+		case unit.Kind() == intent.KindExternalService:
+			c.add(st.ExternalServiceClusters(unit))
+		case unit.Kind() == intent.KindService:
+			c.add(st.ServerClusters(unit))
+			for client := range st.List(intent.KindClient, path) {
+				c.add(st.ClientClusters(client))
 			}
 		}
 	}
 }
 
-// addCallers adds a cluster, and those whose calls may reach the instances of some inbounds on it.
-func (c *clusterLists) addCallers(set *state.Set, inbounds []*intent.Object, server intent.Path) {
+// addCallers adds a cluster, and those whose calls may reach the instances of some services on it.
+func (c *clusterLists) addCallers(st *state.State, services []*intent.Object, server intent.Path) {
 	c.add([]intent.Path{server})
-	for _, inbound := range inbounds {
-		if !contains(set.ServerClusters(inbound), server) {
+	for _, service := range services {
+		if !contains(st.ServerClusters(service), server) {
 			continue
 		}
-		reach := set.Reach(inbound)
-		for client := range set.List(intent.KindClient, inbound.Path) {
-			c.add(reach.CallersOf(client, server))
+		visibility := st.Visibility(service)
+		for client := range st.List(intent.KindClient, service.Path) {
+			c.add(visibility.CallersOf(client, server))
 		}
-		if inbound.Spec.(*intent.InboundSpec).ExternalSupport { // their ingress gateways may fail over to it
-			c.add(reach.ServersFor(server))
+		if service.Spec.(*intent.ServiceSpec).ExternalSupport { // their ingress gateways may fail over to it
+			c.add(visibility.ServersFor(server))
 		}
 	}
 }
 
-// inboundsOf returns those of some units that are inbounds of a Set.
-func inboundsOf(set *state.Set, units []intent.Path) (out []*intent.Object) {
+// servicesOf returns those of some units that are services of a State.
+func servicesOf(st *state.State, units []intent.Path) (out []*intent.Object) {
 	for _, path := range units {
-		if o := set.Get(path); o != nil && o.Kind() == intent.KindInbound {
+		if o := st.Get(path); o != nil && o.Kind() == intent.KindService {
 			out = append(out, o)
 		}
 	}

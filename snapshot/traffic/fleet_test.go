@@ -32,58 +32,58 @@ func TestLikeClusters(t *testing.T) {
 
 func checkLikeClusters(t *testing.T, roll fleettest.Dice) {
 	store, writes := randomSites(t, roll)
-	set := store.Set()
-	check := func(subject string, answer func(f *fleet) any, sets ...*state.Set) {
-		alone := newFleet(nil, sets...)
+	st := store.State()
+	check := func(subject string, answer func(f *fleet) any, states ...*state.State) {
+		alone := newFleet(nil, states...)
 		alone.minKind = math.MaxInt
-		if diff := cmp.Diff(answer(alone), answer(newFleet(nil, sets...)), cmpopts.EquateEmpty()); diff != "" {
+		if diff := cmp.Diff(answer(alone), answer(newFleet(nil, states...)), cmpopts.EquateEmpty()); diff != "" {
 			t.Fatalf("%s (-alone +grouped):\n%s", subject, diff)
 		}
 	}
-	check("the graph", func(f *fleet) any { return expandGraph(must(newGraph(t.Context(), f, Query{}))) }, set)
+	check("the graph", func(f *fleet) any { return expandGraph(must(newGraph(t.Context(), f, Query{}))) }, st)
 
-	clusters := slices.Collect(set.List(intent.KindCluster, ""))
+	clusters := slices.Collect(st.List(intent.KindCluster, ""))
 	one := clusters[roll("cluster", len(clusters))]
-	want := expandGraph(must(NewGraph(t.Context(), set, Query{})))
+	want := expandGraph(must(NewGraph(t.Context(), st, Query{})))
 	for call, way := range want {
 		if call.Cluster != one.Path.ClusterName() && !slices.Contains(firstChoice(&way), one.Path.ClusterName()) {
 			delete(want, call)
 		}
 	}
-	if diff := cmp.Diff(want, expandGraph(must(NewGraph(t.Context(), set, Query{Cluster: one.Path}))), cmpopts.EquateEmpty()); diff != "" {
+	if diff := cmp.Diff(want, expandGraph(must(NewGraph(t.Context(), st, Query{Cluster: one.Path}))), cmpopts.EquateEmpty()); diff != "" {
 		t.Fatalf("the graph of %s (-part of the whole +filtered):\n%s", one.Path, diff)
 	}
-	check("the outage", func(f *fleet) any { return expandOutage(must(newOutage(t.Context(), f, one.Path))) }, set)
+	check("the outage", func(f *fleet) any { return expandOutage(must(newOutage(t.Context(), f, one.Path))) }, st)
 
 	var units []intent.Path
-	for o := range set.List(intent.KindInbound, "") {
+	for o := range st.List(intent.KindService, "") {
 		units = append(units, o.Path)
 	}
 	for _, path := range []intent.Path{one.Path, writes[roll("write", len(writes))].Path} {
 		if store.Apply(fleettest.RemoveOp(path)) != nil {
 			continue
 		}
-		without, paths := store.Set(), []intent.Path{}
+		without, paths := store.State(), []intent.Path{}
 		for _, op := range writes {
 			paths = append(paths, op.Path)
 		}
-		for _, sets := range [][]*state.Set{{set, without}, {without, set}} {
-			changes := sets[0].ChangesTo(sets[1], paths)
+		for _, states := range [][]*state.State{{st, without}, {without, st}} {
+			changes := states[0].ChangesTo(states[1], paths)
 			check("the effects of "+string(path), func(f *fleet) any {
 				c := newComparison(f, changes, nil)
 				if f.minKind == math.MaxInt { // it must not rely on the choice of clusters either
 					var all clusterLists
-					all.addUnits(sets[0], c.units)
-					all.addUnits(sets[1], c.units)
+					all.addUnits(states[0], c.units)
+					all.addUnits(states[1], c.units)
 					f.representatives = nil
 					f.choose(c.units, all.union())
 				}
 				var p response.Preview
 				return expandEffects(must(&p, c.addTo(t.Context(), &p)))
-			}, sets...)
-			check("the dependencies of "+string(path), func(f *fleet) any { return expandDependencies(must(findDependencies(t.Context(), f, units))) }, sets...)
+			}, states...)
+			check("the dependencies of "+string(path), func(f *fleet) any { return expandDependencies(must(findDependencies(t.Context(), f, units))) }, states...)
 		}
-		set = without
+		st = without
 	}
 }
 
@@ -127,21 +127,21 @@ func randomSites(t *testing.T, roll fleettest.Dice) (store *fleettest.MemoryStor
 			}
 		case *intent.IstioResourceSpec:
 			spec.Clusters.Clusters = withCopies(spec.Clusters.Clusters)
-		case *intent.InboundSpec:
+		case *intent.ServiceSpec:
 			write(op) // it stays if the fields below are refused
-			other, inbound := fleettest.CopySpec(op.Path, spec), object
+			other, service := fleettest.CopySpec(op.Path, spec), object
 			other.Scope = []intent.Scope{"", "", "cluster", "zone", "region", "label:half", "fleet", "fleet"}[roll("scope", 8)]
 			other.PerClusterNames = other.PerClusterNames || roll("names", 4) == 0
-			if inbound.Spec = other; inbound.Validate() == nil {
-				op.Object = &inbound
+			if service.Spec = other; service.Validate() == nil {
+				op.Object = &service
 			}
 		}
 		write(op)
 	}
 	if value := []string{"", "c0-1.example/ns/*", "*-2.example/ns/ns0/sa/web", "c1-*"}[roll("denied principals", 4)]; value != "" {
 		op := putRaw(t, resource.AuthorizationPolicy, "istio-system/stop", `spec: {action: DENY, rules: [{from: [{source: {principals: ["`+value+`"]}}]}]}`)
-		choice := &op.Object.Spec.(*intent.IstioResourceSpec).Clusters
-		choice.Clusters = withCopies(choice.Clusters)
+		selector := &op.Object.Spec.(*intent.IstioResourceSpec).Clusters
+		selector.Clusters = withCopies(selector.Clusters)
 		write(op)
 	}
 	return store, writes

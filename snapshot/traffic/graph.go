@@ -30,7 +30,7 @@ type callWays struct {
 }
 
 // graph returns everything that was surveyed, except for the ways that leave out drops.
-func (s *survey) graph(leaveOut func(key callKey, cluster string, way *response.Way) bool) *response.Traffic {
+func (s *graphBuilder) graph(leaveOut func(key callKey, cluster string, way *response.Way) bool) *response.Traffic {
 	g := &response.Traffic{Nodes: []response.TrafficNode{}, Calls: []response.Call{}}
 	groups := newClusterGroups(s.fleet, nil)
 	kinds := map[string]map[string]bool{} // the representatives of each node's clusters
@@ -104,23 +104,23 @@ type Query struct {
 }
 
 // NewGraph returns who may call whom.
-func NewGraph(ctx context.Context, set *state.Set, q Query) (*response.Traffic, error) {
-	return newGraph(ctx, newFleet(q.CanSee, set), q)
+func NewGraph(ctx context.Context, st *state.State, q Query) (*response.Traffic, error) {
+	return newGraph(ctx, newFleet(q.CanSee, st), q)
 }
 
 func newGraph(ctx context.Context, f *fleet, q Query) (*response.Traffic, error) {
-	set := f.sets[0]
+	st := f.states[0]
 	var units []intent.Path
 	var clusters clusterLists
 	if q.Cluster != "" {
-		units, f.apart[q.Cluster] = plan.ClusterUnits(set, q.Cluster), true
-		clusters.addCallers(set, inboundsOf(set, units), q.Cluster)
+		units, f.apart[q.Cluster] = plan.ClusterUnits(st, q.Cluster), true
+		clusters.addCallers(st, servicesOf(st, units), q.Cluster)
 	} else {
-		units = unitsWithin(set, q.Path)
-		clusters.addUnits(set, units)
+		units = unitsWithin(st, q.Path)
+		clusters.addUnits(st, units)
 	}
 	f.choose(units, clusters.union())
-	s := newSurvey(set, f)
+	s := newGraphBuilder(st, f)
 	if err := s.addUnits(ctx, units); err != nil {
 		return nil, err
 	}
@@ -137,23 +137,23 @@ func isNodeWithin(n response.TrafficNode, p intent.Path) bool {
 }
 
 // unitsWithin lists the services at or below a path, and those of other groups that its apps call.
-func unitsWithin(set *state.Set, p intent.Path) []intent.Path {
+func unitsWithin(st *state.State, p intent.Path) []intent.Path {
 	var out []intent.Path
-	for _, kind := range []intent.Kind{intent.KindInbound, intent.KindOutbound} {
-		for o := range set.List(kind, p) {
+	for _, kind := range []intent.Kind{intent.KindService, intent.KindExternalService} {
+		for o := range st.List(kind, p) {
 			out = append(out, o.Path)
 		}
 	}
-	if unit := plan.UnitOf(p); unit != p || set.Get(p) != nil && (p.Kind() == intent.KindInbound || p.Kind() == intent.KindOutbound) {
+	if unit := plan.UnitOf(p); unit != p || st.Get(p) != nil && (p.Kind() == intent.KindService || p.Kind() == intent.KindExternalService) {
 		return append(out, unit)
 	}
-	groups := slices.Collect(set.List(intent.KindGroup, p))
-	if g := set.Get(p); g != nil && g.Kind() == intent.KindGroup {
+	groups := slices.Collect(st.List(intent.KindGroup, p))
+	if g := st.Get(p); g != nil && g.Kind() == intent.KindGroup {
 		groups = append(groups, g)
 	}
 	for _, g := range groups {
-		for client := range set.CrossGroupClients(g.Path) {
-			out = append(out, client.Inbound())
+		for client := range st.CrossGroupClients(g.Path) {
+			out = append(out, client.Service())
 		}
 	}
 	return out

@@ -23,15 +23,15 @@ type departure struct {
 	hiddenBy    intent.Path // the group whose sidecarScope hides the service from the client's proxy, or ""
 }
 
-// inboundIn returns the inbound that describes the called port of the service in a Set, or nil.
-func (s *subject) inboundIn(set *state.Set) *intent.Object {
-	spec := s.service.Spec.(*intent.InboundSpec)
-	candidates := slices.Collect(set.InboundsSelecting(s.known.Namespace(s.service.Path), spec.AppLabel))
-	if same := set.Get(s.service.Path); same != nil {
+// serviceIn returns the service intent that describes the called port of the service in a State, or nil.
+func (s *subject) serviceIn(st *state.State) *intent.Object {
+	spec := s.service.Spec.(*intent.ServiceSpec)
+	candidates := slices.Collect(st.ServicesSelecting(s.known.Namespace(s.service.Path), spec.AppLabel))
+	if same := st.Get(s.service.Path); same != nil {
 		candidates = slices.Insert(candidates, 0, same)
 	}
 	for _, o := range candidates {
-		other := o.Spec.(*intent.InboundSpec)
+		other := o.Spec.(*intent.ServiceSpec)
 		isSame := o.Path == s.service.Path || o.Path.Group() == s.service.Path.Group() && other.ServiceName == spec.ServiceName
 		if _, hasPort := portOf(other, s.port.Port); isSame && hasPort {
 			return o
@@ -40,7 +40,7 @@ func (s *subject) inboundIn(set *state.Set) *intent.Object {
 	return nil
 }
 
-func portOf(spec *intent.InboundSpec, number int) (port intent.ServicePort, isFound bool) {
+func portOf(spec *intent.ServiceSpec, number int) (port intent.ServicePort, isFound bool) {
 	for _, port := range spec.AllPorts() {
 		if port.Port == number {
 			return port, true
@@ -50,13 +50,13 @@ func portOf(spec *intent.InboundSpec, number int) (port intent.ServicePort, isFo
 }
 
 // followCall follows a call to a service of the mesh along each route that it may take.
-func (t *trial) followCall(s *survey) response.Hop {
+func (t *trace) followCall(s *graphBuilder) response.Hop {
 	d := t.depart(s)
 	if len(d.routes) == 0 {
 		d.name.Outcome = unlessUnevaluated(d.name.Outcome, d.unevaluated)
 		return t.conclude(d.name)
 	}
-	q := t.request.normalized(clusterSpec(s.set, t.cluster))
+	q := t.request.normalized(clusterSpec(s.state, t.cluster))
 	var results []response.Hop
 	for i := range d.routes {
 		applies := q.matchRoute(d.routes[i].Match)
@@ -71,16 +71,16 @@ func (t *trial) followCall(s *survey) response.Hop {
 }
 
 // depart finds the name and the routes that the client has for the service. Without routes, the first hop says why.
-func (t *trial) depart(s *survey) (d departure) {
-	record, inbound := s.set.Get(t.cluster), t.inboundIn(s.set)
+func (t *trace) depart(s *graphBuilder) (d departure) {
+	record, service := s.state.Get(t.cluster), t.serviceIn(s.state)
 	from := pods{cluster: t.cluster, namespace: t.app.namespace, labels: t.app.labels()}
-	plane := s.set.DataPlane(t.app.group, t.app.name, record)
+	plane := s.state.DataPlane(t.app.group, t.app.name, record)
 	callDirectly := func(tlsMode string) []plan.CallRoute {
 		return []plan.CallRoute{{Shares: []plan.CallShare{{Weight: 100, Clusters: [][]intent.Path{{t.cluster}}, TLSMode: tlsMode}}}}
 	}
 	isAmbient := !plane.HasSidecars()
-	if inbound == nil {
-		spec := t.service.Spec.(*intent.InboundSpec)
+	if service == nil {
+		spec := t.service.Spec.(*intent.ServiceSpec)
 		d.unevaluated = append(s.unevaluatedForHost(from, hostUse{host: t.host}), s.unevaluatedAtProxy(from, false)...)
 		d.name = t.newHop(response.HopName, t.cluster, refused(response.CauseUnknownName, "", "", "%s has no route for %s:%d", t.cluster.ClusterName(), t.host, t.port.Port))
 		if contains(t.known.ServerClusters(t.service), t.cluster) {
@@ -88,11 +88,11 @@ func (t *trial) depart(s *survey) (d departure) {
 		}
 		return d
 	}
-	c := t.callsOf(s, inbound)
+	c := t.callsOf(s, service)
 	r, isLocal := c.from(t.cluster), contains(c.servers, t.cluster)
-	port, _ := portOf(inbound.Spec.(*intent.InboundSpec), t.port.Port)
+	port, _ := portOf(service.Spec.(*intent.ServiceSpec), t.port.Port)
 	who := plan.Caller{Namespace: t.app.namespace, Labels: t.app.labels(), Plane: plane}
-	if client := t.app.clientIn(s.set, inbound); client != nil && contains(s.set.ClientClusters(client), t.cluster) {
+	if client := t.app.clientIn(s.state, service); client != nil && contains(s.state.ClientClusters(client), t.cluster) {
 		who.Client = client.Path
 	}
 	host := r.Host
@@ -101,10 +101,10 @@ func (t *trial) depart(s *survey) (d departure) {
 		if len(d.routes) == 0 {
 			host, d.routes = r.OwnHost, r.OfOthers(port)
 		}
-		if isAmbient && r.Service.HasSidecar() && !plan.ServedPlane(s.set, inbound, record).HasZtunnel() { // ztunnel has no routing rules
+		if isAmbient && r.Service.HasSidecar() && !plan.ServedPlane(s.state, service, record).HasZtunnel() { // ztunnel has no routing rules
 			host, d.routes = r.OwnHost, callDirectly(intent.TLSMutual)
 		}
-		if group := hidingGroup(s.set, record, t.app.namespace, s.set.Namespace(inbound.Path), r.OwnHost); group != "" && !isAmbient {
+		if group := hidingGroup(s.state, record, t.app.namespace, s.state.Namespace(service.Path), r.OwnHost); group != "" && !isAmbient {
 			host, d.routes, d.hiddenBy = r.OwnHost, callDirectly(intent.TLSNone), group
 		}
 	}
@@ -122,12 +122,12 @@ func (t *trial) depart(s *survey) (d departure) {
 }
 
 // hidingGroup returns the group whose Sidecar keeps a host of some namespace from the proxies of another, or "".
-func hidingGroup(set *state.Set, cluster *intent.Object, namespace, hostNamespace, host string) intent.Path {
-	group := set.SidecarScopeGroup(namespace, cluster.Path)
+func hidingGroup(st *state.State, cluster *intent.Object, namespace, hostNamespace, host string) intent.Path {
+	group := st.SidecarScopeGroup(namespace, cluster.Path)
 	if group == nil {
 		return ""
 	}
-	planned := diff.Generate(set, group, cluster).Plan.Group
+	planned := diff.Generate(st, group, cluster).Plan.Group
 	if planned == nil || planned.SidecarScope == nil || slices.ContainsFunc(planned.SidecarScope.Hosts, func(entry string) bool {
 		in, name, _ := strings.Cut(entry, "/")
 		return (in == "*" || in == hostNamespace || in == "." && namespace == hostNamespace) && matchesHost(host, name)
@@ -138,64 +138,64 @@ func hidingGroup(set *state.Set, cluster *intent.Object, namespace, hostNamespac
 }
 
 // explainNoRoute returns the hop at which a call ends that has no route on the client's cluster.
-func (t *trial) explainNoRoute(c *serviceCalls, r *plan.CallerRoutes, isClient bool, plane intent.DataPlane) response.Hop {
-	inbound, app, scope := c.inbound.Path, r.Service.App, c.reach.Scope()
+func (t *trace) explainNoRoute(c *serviceCalls, r *plan.CallerRoutes, isClient bool, plane intent.DataPlane) response.Hop {
+	service, app, scope := c.service.Path, r.Service.App, c.visibility.Scope()
 	atRoute := func(o response.Outcome) response.Hop { return t.newHop(response.HopRoute, t.cluster, o) }
-	servers := c.reach.ServersFor(t.cluster)
+	servers := c.visibility.ServersFor(t.cluster)
 	if len(servers) == 0 {
-		own, hasValue := scope.ValueOf(c.set.Get(t.cluster))
-		for _, cluster := range quarantinedOf(c.set, c.set.Placement(inbound.Group(), app)) {
-			if value, _ := scope.ValueOf(c.set.Get(cluster)); hasValue && value == own || scope == intent.ScopeDefault || scope == intent.ScopeFleet {
+		own, hasValue := scope.ValueOf(c.state.Get(t.cluster))
+		for _, cluster := range quarantinedOf(c.state, c.state.Placement(service.Group(), app)) {
+			if value, _ := scope.ValueOf(c.state.Get(cluster)); hasValue && value == own || scope == intent.ScopeDefault || scope == intent.ScopeFleet {
 				return atRoute(quarantined(cluster))
 			}
 		}
 	}
-	if reason := plan.RemoteCallRefusal(c.set, c.inbound, c.set.Get(t.cluster), plane); reason != "" {
-		return atRoute(refused(response.CauseNoEndpoints, inbound, "", "%s", reason))
+	if reason := plan.RemoteCallRejection(c.state, c.service, c.state.Get(t.cluster), plane); reason != "" {
+		return atRoute(refused(response.CauseNoEndpoints, service, "", "%s", reason))
 	}
 	role := intent.EastWest
 	if !r.Service.IsInMesh() {
 		role = intent.Ingress
 	}
 	hasGateway := func(server intent.Path) bool {
-		return server == t.cluster || slices.ContainsFunc(clusterSpec(c.set, server).GatewaysOf(role), func(g *intent.Gateway) bool { return len(g.Addresses) > 0 })
+		return server == t.cluster || slices.ContainsFunc(clusterSpec(c.state, server).GatewaysOf(role), func(g *intent.Gateway) bool { return len(g.Addresses) > 0 })
 	}
 	switch {
 	case len(c.servers) == 0:
-		return atRoute(refused(response.CauseServiceNotPlaced, inbound.Group(), t.editFix("Add "+app+" to the placements", inbound.Group()), "the app %s is placed on no cluster", app))
+		return atRoute(refused(response.CauseServiceNotPlaced, service.Group(), t.editFix("Add "+app+" to the placements", service.Group()), "the app %s is placed on no cluster", app))
 	case len(servers) == 0:
 		return atRoute(t.outOfScope(c))
 	case !isClient:
-		o := t.explainUndeclared(c.set, c.inbound)
+		o := t.explainUndeclared(c.state, c.service)
 		o.Message += ", so it has no route to " + r.Host
 		return t.newHop(response.HopName, t.cluster, o)
 	case !slices.ContainsFunc(servers, hasGateway):
 		fix := t.editFix("Add one to its gateways", servers[0])
 		return t.newHop(response.HopGateway, t.cluster, refused(response.CauseNoGateway, servers[0], fix, "%s has no %s gateway with an address", servers[0].ClusterName(), role))
 	}
-	problems := append(r.ProblemsOf(inbound, t.canRead), "the service can't be reached from "+t.cluster.ClusterName())
-	return atRoute(refused(response.CauseNoEndpoints, inbound, "`meshwright status "+t.cluster.ClusterName()+"` lists all problems of the cluster.", "%s", problems[0]))
+	problems := append(r.ProblemsOf(service, t.canRead), "the service can't be reached from "+t.cluster.ClusterName())
+	return atRoute(refused(response.CauseNoEndpoints, service, "`meshwright status "+t.cluster.ClusterName()+"` lists all problems of the cluster.", "%s", problems[0]))
 }
 
-func (t *trial) outOfScope(c *serviceCalls) response.Outcome {
-	return refused(response.CauseOutOfScope, c.inbound.Path, t.editFix("Place the service nearer, or widen its scope", c.inbound.Path),
-		"the service has the scope %s, which keeps %s from its instances", cmp.Or(string(c.reach.Scope()), "of the default"), t.cluster.ClusterName())
+func (t *trace) outOfScope(c *serviceCalls) response.Outcome {
+	return refused(response.CauseOutOfScope, c.service.Path, t.editFix("Place the service nearer, or widen its scope", c.service.Path),
+		"the service has the scope %s, which keeps %s from its instances", cmp.Or(string(c.visibility.Scope()), "of the default"), t.cluster.ClusterName())
 }
 
-// explainUndeclared says why a Set does not have the app on its cluster as a client of an inbound.
-func (t *trial) explainUndeclared(set *state.Set, inbound *intent.Object) response.Outcome {
-	switch record := set.Get(t.cluster); {
+// explainUndeclared says why a State does not have the app on its cluster as a client of a service.
+func (t *trace) explainUndeclared(st *state.State, service *intent.Object) response.Outcome {
+	switch record := st.Get(t.cluster); {
 	case record.IsQuarantined():
 		return quarantined(t.cluster)
-	case t.app.name != "" && (record == nil || !set.IsAppOnCluster(t.app.group, t.app.name, record)):
+	case t.app.name != "" && (record == nil || !st.IsAppOnCluster(t.app.group, t.app.name, record)):
 		fix := t.editFix("Add it to the placements", t.app.group)
 		return refused(response.CauseClientNotPlaced, t.app.group, fix, "no group places %s on %s", &t.app, t.cluster.ClusterName())
 	}
-	return refused(response.CauseNotAClient, inbound.Path, t.editFix("Add it to the clients", inbound.Path), "%s is not a client of %s", &t.app, t.name(inbound.Path))
+	return refused(response.CauseNotAClient, service.Path, t.editFix("Add it to the clients", service.Path), "%s is not a client of %s", &t.app, t.name(service.Path))
 }
 
 // followRoute returns the deciding hop of each share of a route.
-func (t *trial) followRoute(d *departure, route *plan.CallRoute, q request) (results []response.Hop) {
+func (t *trace) followRoute(d *departure, route *plan.CallRoute, q request) (results []response.Hop) {
 	rule, spec := t.name(route.Rule), cmp.Or(route.Spec, &intent.RoutingRuleSpec{})
 	if len(route.Match) > 0 {
 		var conditions []string
@@ -248,8 +248,8 @@ func (t *trial) followRoute(d *departure, route *plan.CallRoute, q request) (res
 }
 
 // mayHavePods reports whether a share leads to clusters, and its version agrees with the label of the service's pods.
-func (t *trial) mayHavePods(share *plan.CallShare) bool {
-	key, value := intent.SplitLabel(t.service.Spec.(*intent.InboundSpec).AppLabel)
+func (t *trace) mayHavePods(share *plan.CallShare) bool {
+	key, value := intent.SplitLabel(t.service.Spec.(*intent.ServiceSpec).AppLabel)
 	return len(share.Clusters) > 0 && cmp.Or(share.Version[key], value) == value
 }
 
@@ -272,7 +272,7 @@ func describeShare(share *plan.CallShare, server intent.Path, isFailover bool) s
 }
 
 // followShare judges the clusters of a share by their priority. Those of the first priority that is up decide.
-func (t *trial) followShare(d *departure, share *plan.CallShare, requests []request, routeTo func(intent.Path, bool) response.Hop) response.Hop {
+func (t *trace) followShare(d *departure, share *plan.CallShare, requests []request, routeTo func(intent.Path, bool) response.Hop) response.Hop {
 	var up, down []response.Hop
 	for priority, clusters := range share.Clusters {
 		// A gateway without the route closes connections, so calls fail only until the proxy has ejected it.
@@ -305,7 +305,7 @@ func (t *trial) followShare(d *departure, share *plan.CallShare, requests []requ
 
 // divideServers groups the clusters that need to be judged only once, and counts those that it leaves out. Of
 // clusters that are not needed for the verdict it takes a few.
-func (t *trial) divideServers(clusters []intent.Path, isNeeded bool) (kinds [][]intent.Path, rest int) {
+func (t *trace) divideServers(clusters []intent.Path, isNeeded bool) (kinds [][]intent.Path, rest int) {
 	if !isNeeded {
 		shown := min(len(clusters), max(0, maxShown-len(t.destinations)))
 		return slices.Collect(slices.Chunk(clusters[:shown], 1)), len(clusters) - shown
@@ -322,14 +322,14 @@ func (t *trial) divideServers(clusters []intent.Path, isNeeded bool) (kinds [][]
 }
 
 // arrive completes a destination with the hops on its cluster, and returns the one that decides.
-func (t *trial) arrive(d *departure, share *plan.CallShare, to response.Destination, requests []request) response.Hop {
+func (t *trace) arrive(d *departure, share *plan.CallShare, to response.Destination, requests []request) response.Hop {
 	server := intent.ParseClusterName(to.Cluster)
-	s, leg := t.surveyOn(server), Leg{To: server}
+	s, leg := t.graphBuilderOn(server), Leg{To: server}
 	isReached := true
 	if server != t.cluster {
 		o := t.passGateway(d, s, share, server)
 		to.Hops = append(to.Hops, t.newHop(response.HopGateway, server, o))
-		isReached = o.Verdict != response.VerdictRefused && s.set.Get(server) != nil
+		isReached = o.Verdict != response.VerdictRefused && s.state.Get(server) != nil
 	}
 	if !isReached {
 		leg.Judge = func(string, string) response.Hop { return to.Hops[len(to.Hops)-1] }
@@ -337,10 +337,10 @@ func (t *trial) arrive(d *departure, share *plan.CallShare, to response.Destinat
 	}
 	var seen []request
 	for _, q := range requests {
-		if server != t.cluster && share.TLSMode == intent.TLSMutual && !s.set.MayUseAmbient() {
+		if server != t.cluster && share.TLSMode == intent.TLSMutual && !s.state.MayUseAmbient() {
 			q.serverName = fmt.Sprintf("outbound_.%d_.%s_.%s", t.port.Port, share.Subset, d.table.Host)
 		}
-		seen = append(seen, q.normalized(clusterSpec(s.set, server)))
+		seen = append(seen, q.normalized(clusterSpec(s.state, server)))
 	}
 	id := identity{trustDomain: clusterSpec(t.latest, t.cluster).TrustDomain, namespace: t.app.namespace, account: t.app.account}
 	to.Hops = append(to.Hops, t.enterPods(d, server, share.TLSMode, id, seen)...)
@@ -356,8 +356,8 @@ func (t *trial) arrive(d *departure, share *plan.CallShare, to response.Destinat
 }
 
 // passGateway compares the needs of a call from another cluster with the routes of a server's gateway.
-func (t *trial) passGateway(d *departure, s *survey, share *plan.CallShare, server intent.Path) response.Outcome {
-	name, record, inbound := server.ClusterName(), s.set.Get(server), t.inboundIn(s.set)
+func (t *trace) passGateway(d *departure, s *graphBuilder, share *plan.CallShare, server intent.Path) response.Outcome {
+	name, record, service := server.ClusterName(), s.state.Get(server), t.serviceIn(s.state)
 	needed, gateway := d.table.GatewayRoutesNeeded(server, share, t.port.Port)
 	switch {
 	case record == nil || t.latest.Get(server) == nil:
@@ -369,30 +369,30 @@ func (t *trial) passGateway(d *departure, s *survey, share *plan.CallShare, serv
 	case !d.table.Service.IsInMesh():
 		fix := "Check that the gateway forwards port " + strconv.Itoa(t.port.Port) + " to the service."
 		return unknown(response.CauseNotEvaluated, t.service.Path, fix, "without a mesh, the route from the ingress gateway of %s to the service is not generated", name)
-	case inbound == nil:
+	case service == nil:
 		return refused(response.CauseNoGatewayRoute, "", "", "the gateway of %s has no route for %s:%d", name, d.table.Host, t.port.Port)
 	}
-	unevaluated, routes := t.callsOf(s, inbound).unevaluatedAtEastWestGateway(server), plan.GatewayRoutes(s.set, inbound, record)
+	unevaluated, routes := t.callsOf(s, service).unevaluatedAtEastWestGateway(server), plan.GatewayRoutes(s.state, service, record)
 	if i := slices.IndexFunc(needed, func(route string) bool { return !slices.Contains(routes, route) }); i >= 0 {
-		return unlessUnevaluated(refused(response.CauseNoGatewayRoute, inbound.Path, "", "the gateway of %s has no route for the %s", name, needed[i]), unevaluated)
+		return unlessUnevaluated(refused(response.CauseNoGatewayRoute, service.Path, "", "the gateway of %s has no route for the %s", name, needed[i]), unevaluated)
 	}
 	address := gateway.Addresses[0]
 	if !slices.ContainsFunc(clusterSpec(t.latest, server).Gateways, func(g intent.Gateway) bool { return slices.Contains(g.Addresses, address) }) {
 		return unknown(response.CauseOutdated, server, connectFix(t.cluster.ClusterName()), "%s dials %s, which is no longer an address of %s", t.cluster.ClusterName(), address, name)
 	}
-	if expected := t.serviceIdentity(t.surveyOn(t.cluster).set, server); expected.account != "" && expected != t.serviceIdentity(t.latest, server) {
+	if expected := t.serviceIdentity(t.graphBuilderOn(t.cluster).state, server); expected.account != "" && expected != t.serviceIdentity(t.latest, server) {
 		return unknown(response.CauseOutdated, "", connectFix(t.cluster.ClusterName()), "%s accepts only %s as the service, and that has changed", t.cluster.ClusterName(), expected.describe())
 	}
 	return unlessUnevaluated(passes("the gateway at %s leads to the service", address), unevaluated)
 }
 
-// serviceIdentity returns the identity that a Set gives the service's pods on one of its clusters. It is zero if the
-// Set lacks their group.
-func (s *subject) serviceIdentity(set *state.Set, server intent.Path) identity {
-	group := set.Get(s.service.Path.Group())
+// serviceIdentity returns the identity that a State gives the service's pods on one of its clusters. It is zero if the
+// State lacks their group.
+func (s *subject) serviceIdentity(st *state.State, server intent.Path) identity {
+	group := st.Get(s.service.Path.Group())
 	if group == nil {
 		return identity{}
 	}
 	spec := group.Spec.(*intent.GroupSpec)
-	return identity{clusterSpec(set, server).TrustDomain, spec.Namespace, spec.ServiceAccounts[s.service.Spec.(*intent.InboundSpec).App]}
+	return identity{clusterSpec(st, server).TrustDomain, spec.Namespace, spec.ServiceAccounts[s.service.Spec.(*intent.ServiceSpec).App]}
 }

@@ -38,7 +38,7 @@ func (r LossReport) Lines() []string {
 	return append(slices.Clip(r.Effects), "to confirm by name: --confirm="+strings.Join(names, ","))
 }
 
-// Losses reports each way in which the changes between two Sets take protection from pods,
+// Losses reports each way in which the changes between two States take protection from pods,
 // displace an intent by a conflict, cut calls that need sidecars, or leave clusters without intents.
 // Pods are taken to keep running wherever policies have selected them, unless their service is retired.
 // A loss is omitted if its cluster, or every intent that it is about, is at or below a consented path.
@@ -136,7 +136,7 @@ func (l *losses) withoutConsented(paths []intent.Path) []intent.Path {
 }
 
 // addRollout adds the losses that show only together with the change of a rollout.
-func (l *losses) addRollout(ctx context.Context, old, next *state.Set, changes []state.Change, o *intent.Object) {
+func (l *losses) addRollout(ctx context.Context, old, next *state.State, changes []state.Change, o *intent.Object) {
 	was := o.Spec.(*intent.RolloutSpec)
 	counts := func(cluster intent.Path) bool { return was.Progress.HasReached(cluster.ClusterName()) }
 	if now := next.Get(o.Path); slices.Contains(next.ActiveRollouts(), now) {
@@ -149,7 +149,7 @@ func (l *losses) addRollout(ctx context.Context, old, next *state.Set, changes [
 	l.add(ctx, diff.New(old, next, old.ChangesTo(next, paths)), counts)
 }
 
-// add adds the losses between two Sets on those clusters that count.
+// add adds the losses between two States on those clusters that count.
 func (l *losses) add(ctx context.Context, d *diff.Diff, counts func(cluster intent.Path) bool) {
 	var touched []intent.Path
 	hasIntents, changesPlane := false, false
@@ -158,13 +158,13 @@ func (l *losses) add(ctx context.Context, d *diff.Diff, counts func(cluster inte
 		case intent.KindCluster:
 			touched = append(touched, c.Path)
 			changesPlane = changesPlane || c.Old != nil && c.New != nil && c.Old.Spec.(*intent.ClusterSpec).DataPlane != c.New.Spec.(*intent.ClusterSpec).DataPlane
-		case intent.KindRollout, intent.KindRetention:
+		case intent.KindRollout, intent.KindDrainingRoute:
 		default:
 			hasIntents = true
 		}
 	}
 	slices.Sort(touched)
-	units, c := d.Units(), newInspection(d)
+	units, c := d.Units(), newPolicyDiff(d)
 	if !hasIntents { // the record of one cluster takes no protection from the pods of another
 		c.only = touched
 		for _, cluster := range touched {
@@ -209,7 +209,7 @@ func (l *losses) add(ctx context.Context, d *diff.Diff, counts func(cluster inte
 
 // undeliveredParts returns the clusters that keep a unit, but can no longer use a part of it: because
 // of a new conflict, or because the record of a touched cluster no longer supports ambient mode.
-func (c *inspection) undeliveredParts(unit intent.Path, touched []intent.Path, canSee func(intent.Path, ...intent.Path) bool) map[loss][]intent.Path {
+func (c *policyDiff) undeliveredParts(unit intent.Path, touched []intent.Path, canSee func(intent.Path, ...intent.Path) bool) map[loss][]intent.Path {
 	was, is := c.old.Get(unit), c.next.Get(unit)
 	if was == nil || is == nil {
 		return nil
@@ -220,7 +220,7 @@ func (c *inspection) undeliveredParts(unit intent.Path, touched []intent.Path, c
 			continue
 		}
 		had := plan.UnitClusters(c.old, was)
-		if unit.Kind() == intent.KindInbound && conflict.Part != state.RoutingPart && conflict.Part != state.ServicePart {
+		if unit.Kind() == intent.KindService && conflict.Part != state.RoutingPart && conflict.Part != state.ServicePart {
 			had = c.old.ServerClusters(was)
 		}
 		losing := slices.DeleteFunc(slices.Clone(conflict.Clusters), func(cluster intent.Path) bool {
@@ -251,19 +251,19 @@ func (c *inspection) undeliveredParts(unit intent.Path, touched []intent.Path, c
 	return out
 }
 
-// callsCutByAmbient returns the clusters on which ambient mode starts to prevent the calls of an outbound,
-// or of each client of an inbound.
-func (c *inspection) callsCutByAmbient(unit intent.Path) map[intent.Path][]intent.Path {
+// callsCutByAmbient returns the clusters on which ambient mode starts to prevent the calls of an external service,
+// or of each client of a service.
+func (c *policyDiff) callsCutByAmbient(unit intent.Path) map[intent.Path][]intent.Path {
 	out := map[intent.Path][]intent.Path{}
 	add := func(caller intent.Path) {
-		if refusals := plan.AddedAmbientRefusals(c.old, c.next, caller); len(refusals) > 0 {
-			out[caller] = slices.Sorted(maps.Keys(refusals))
+		if rejections := plan.AddedAmbientRejections(c.old, c.next, caller); len(rejections) > 0 {
+			out[caller] = slices.Sorted(maps.Keys(rejections))
 		}
 	}
 	switch unit.Kind() {
-	case intent.KindOutbound:
+	case intent.KindExternalService:
 		add(unit)
-	case intent.KindInbound:
+	case intent.KindService:
 		for client := range c.next.List(intent.KindClient, unit) {
 			add(client.Path)
 		}
@@ -273,13 +273,13 @@ func (c *inspection) callsCutByAmbient(unit intent.Path) map[intent.Path][]inten
 
 // emptiedClusters returns the clusters that lose all their units, by each affected unit that they
 // had, except for retired services.
-// Groups don't count, because a namespace alone configures nothing. Nor do retentions, which end unasked.
+// Groups don't count, because a namespace alone configures nothing. Nor do draining routes, which end unasked.
 // Nor do the units that the writer can't see, because the answer would reveal them.
-func (c *inspection) emptiedClusters(units []intent.Path, canSee func(intent.Path, ...intent.Path) bool) map[intent.Path][]intent.Path {
+func (c *policyDiff) emptiedClusters(units []intent.Path, canSee func(intent.Path, ...intent.Path) bool) map[intent.Path][]intent.Path {
 	out, isEmptied := map[intent.Path][]intent.Path{}, map[intent.Path]bool{}
 	var remaining *intent.Object // a unit of the previous cluster, which most others have as well
 	counts := func(unit intent.Path) bool {
-		return unit.Kind() != intent.KindGroup && unit.Kind() != intent.KindRetention
+		return unit.Kind() != intent.KindGroup && unit.Kind() != intent.KindDrainingRoute
 	}
 	hasUnits := func(cluster intent.Path) bool {
 		if remaining != nil && plan.Concerns(c.next, remaining, c.next.Get(cluster)) && canSee(cluster, remaining.Path) {
@@ -326,7 +326,7 @@ func withoutClusters(clusters, others []intent.Path) (out []intent.Path) {
 }
 
 // sentences returns the losses in words. Pods that lose the same on the same clusters share a sentence.
-func (l *losses) sentences(old *state.Set) (out []string) {
+func (l *losses) sentences(old *state.State) (out []string) {
 	order := slices.SortedFunc(maps.Keys(l.clusters), func(a, b loss) int {
 		return cmp.Or(cmp.Compare(a.namespace, b.namespace), cmp.Compare(a.opening, b.opening), cmp.Compare(a.closing, b.closing), cmp.Compare(a.selector, b.selector))
 	})

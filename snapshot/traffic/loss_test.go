@@ -49,7 +49,7 @@ func edited[S any](spec *S, edit func(*S)) *S {
 // TestLosses makes one change to a service on two shops, which a client on a third cluster calls.
 func TestLosses(t *testing.T) {
 	type ops = []intent.Op
-	in := fleettest.InboundPath(0, 0)
+	in := fleettest.ServicePath(0, 0)
 	client, raw := in+"/clients/c", fleettest.IstioResourcePath(0, 0)
 	point := client + "/access-points/ap"
 	put := func(path intent.Path, spec intent.Spec) ops { return ops{fleettest.PutOp(t, path, spec)} }
@@ -60,7 +60,7 @@ func TestLosses(t *testing.T) {
 		return ops{fleettest.PutOp(t, fleettest.ClusterPath(i), spec, "tier", tier)}
 	}
 	group := func(spec *intent.GroupSpec) ops { return put(fleettest.GroupPath(0), spec) }
-	inbound := func(edit func(*intent.InboundSpec)) ops { return put(in, edited(fleettest.InboundSpec(0), edit)) }
+	service := func(edit func(*intent.ServiceSpec)) ops { return put(in, edited(fleettest.ServiceSpec(0), edit)) }
 	caller := func(edit func(*intent.ClientSpec)) ops { return put(client, edited(fleettest.ClientSpec(), edit)) }
 	deny := func(paths ...string) ops {
 		return put(client+"/access-points/no", &intent.AccessPointSpec{Action: intent.Deny, URL: paths, Access: []string{"*"}})
@@ -76,9 +76,9 @@ func TestLosses(t *testing.T) {
 		}
 		return spec
 	}
-	second := put(fleettest.InboundPath(0, 1), edited(fleettest.InboundSpec(1), func(s *intent.InboundSpec) { s.AppLabel, s.Port = "app=server0", 9090 }))
-	withoutMesh := inbound(func(s *intent.InboundSpec) { s.ServiceMesh = "none" })
-	exposed := inbound(func(s *intent.InboundSpec) { s.ExternalSupport, s.ExternalName = true, "shop.example.com" })
+	second := put(fleettest.ServicePath(0, 1), edited(fleettest.ServiceSpec(1), func(s *intent.ServiceSpec) { s.AppLabel, s.Port = "app=server0", 9090 }))
+	withoutMesh := service(func(s *intent.ServiceSpec) { s.ServiceMesh = "none" })
+	exposed := service(func(s *intent.ServiceSpec) { s.ExternalSupport, s.ExternalName = true, "shop.example.com" })
 	const (
 		shops, pods = "on edge/c0, edge/c1: ", " the pods with app=server0 in shop"
 		open        = "anybody could call" + pods + ", which lose authorization and mutual TLS"
@@ -97,31 +97,31 @@ func TestLosses(t *testing.T) {
 		"a cluster goes":      {nil, remove(fleettest.ClusterPath(0)), []string{"on edge/c0: no intent would be left", "on edge/c0: " + open}},
 		"a new shop":          {nil, label(3, "shop"), nil},
 		"a cluster joins":     {label(3, "spare"), label(3, "shop"), nil},
-		"another appLabel":    {nil, inbound(func(s *intent.InboundSpec) { s.AppLabel = "app=sever0" }), []string{shops + open}},
-		"another port":        {nil, inbound(func(s *intent.InboundSpec) { s.Port, s.OpenPorts = 80, []int{9090} }), nil},
-		"another name":        {nil, slices.Concat(remove(in), put(in+"-2", fleettest.InboundSpec(0)), put(in+"-2/clients/c", fleettest.ClientSpec())), nil},
+		"another appLabel":    {nil, service(func(s *intent.ServiceSpec) { s.AppLabel = "app=sever0" }), []string{shops + open}},
+		"another port":        {nil, service(func(s *intent.ServiceSpec) { s.Port, s.OpenPorts = 80, []int{9090} }), nil},
+		"another name":        {nil, slices.Concat(remove(in), put(in+"-2", fleettest.ServiceSpec(0)), put(in+"-2/clients/c", fleettest.ClientSpec())), nil},
 		"authorization open": {
-			nil, inbound(func(s *intent.InboundSpec) { s.Authorization = intent.AuthorizeOpen }),
+			nil, service(func(s *intent.ServiceSpec) { s.Authorization = intent.AuthorizeOpen }),
 			[]string{shops + "every workload of the mesh could call" + pods + ", which lose authorization"},
 		},
 		"no mutual TLS": {
-			nil, inbound(func(s *intent.InboundSpec) { s.Management = &intent.Management{TLSType: intent.TLSNone} }),
+			nil, service(func(s *intent.ServiceSpec) { s.Management = &intent.Management{TLSType: intent.TLSNone} }),
 			[]string{shops + "callers without mutual TLS could connect to" + pods + ", which lose mutual TLS"},
 		},
-		"one of two services goes": {second, remove(fleettest.InboundPath(0, 1)), nil},
+		"one of two services goes": {second, remove(fleettest.ServicePath(0, 1)), nil},
 		"one of two services opens": {
-			slices.Concat(second, put(fleettest.InboundPath(0, 1)+"/clients/c", fleettest.ClientSpec())), inbound(func(s *intent.InboundSpec) { s.Authorization = intent.AuthorizeOpen }),
+			slices.Concat(second, put(fleettest.ServicePath(0, 1)+"/clients/c", fleettest.ClientSpec())), service(func(s *intent.ServiceSpec) { s.Authorization = intent.AuthorizeOpen }),
 			[]string{shops + "every workload of the mesh could call" + pods + ", which lose authorization at port 8080"},
 		},
 		"a NetworkPolicy goes": {
-			withoutMesh, inbound(func(s *intent.InboundSpec) { s.ServiceMesh, s.AppLabel = "none", "app=other" }),
+			withoutMesh, service(func(s *intent.ServiceSpec) { s.ServiceMesh, s.AppLabel = "none", "app=other" }),
 			[]string{shops + "anybody could call" + pods + ", which lose their NetworkPolicy"},
 		},
-		"sidecars replace a NetworkPolicy": {withoutMesh, put(in, fleettest.InboundSpec(0)), nil},
+		"sidecars replace a NetworkPolicy": {withoutMesh, put(in, fleettest.ServiceSpec(0)), nil},
 		"tokens go": {
-			inbound(func(s *intent.InboundSpec) {
+			service(func(s *intent.ServiceSpec) {
 				s.JWT = []intent.JWTRule{{Issuer: "i", JWKSURI: "https://i.example/keys"}}
-			}), put(in, fleettest.InboundSpec(0)),
+			}), put(in, fleettest.ServiceSpec(0)),
 			[]string{shops + "the jwt of inbound intent in0 would no longer check the tokens of calls to" + pods},
 		},
 
@@ -131,7 +131,7 @@ func TestLosses(t *testing.T) {
 		"a mistyped app":                   {nil, group(place("sever")), []string{shops + "no intent would be left", shops + open}},
 		"a deleted group":                  {nil, remove(fleettest.GroupPath(0)), []string{emptied, shops + open}},
 		"an emptied group":                 {nil, slices.Concat(remove(in), group(&intent.GroupSpec{Namespace: "shop"})), []string{emptied, shops + open}},
-		"a rename with a mistyped app":     {nil, slices.Concat(remove(in), put(in+"-2", fleettest.InboundSpec(0)), group(place("sever"))), []string{emptied, shops + open}},
+		"a rename with a mistyped app":     {nil, slices.Concat(remove(in), put(in+"-2", fleettest.ServiceSpec(0)), group(place("sever"))), []string{emptied, shops + open}},
 		"an app moves without its service": {nil, slices.Concat(remove(in), group(place()), fleettest.GroupOps(t, 1, place("server"))), []string{emptied, shops + open}},
 
 		"another method": {nil, put(point, fleettest.AccessPointSpec("POST")), nil},
@@ -154,7 +154,7 @@ func TestLosses(t *testing.T) {
 			caller(func(s *intent.ClientSpec) { s.Namespaces = []string{"jobs"} }), put(client, fleettest.ClientSpec()),
 			[]string{shops + "workloads in namespace shop could pass for client c and call" + pods},
 		},
-		"an exposed service loses its tokens": {inbound(func(s *intent.InboundSpec) {
+		"an exposed service loses its tokens": {service(func(s *intent.ServiceSpec) {
 			s.ExternalSupport, s.ExternalName, s.JWT = true, "shop.example.com", []intent.JWTRule{{Issuer: "i", JWKSURI: "https://i.example/keys"}}
 		}), exposed, []string{
 			shops + "callers outside the mesh could call" + pods + " without a token",
@@ -185,7 +185,7 @@ func TestLosses(t *testing.T) {
 		},
 		"an inbound overrules a raw policy": {
 			policy("PeerAuthentication", "shop", strict, "shop"),
-			put(fleettest.InboundPath(0, 1), edited(fleettest.InboundSpec(1), func(s *intent.InboundSpec) {
+			put(fleettest.ServicePath(0, 1), edited(fleettest.ServiceSpec(1), func(s *intent.ServiceSpec) {
 				s.Management, s.Authorization = &intent.Management{TLSType: intent.TLSNone}, intent.AuthorizeOpen
 			})),
 			[]string{shops + "anybody could call the pods with app=server1 in shop, which lose mutual TLS"},
@@ -218,7 +218,7 @@ func TestLosses(t *testing.T) {
 func TestConsentCoversOnlyNamedObjects(t *testing.T) {
 	store := fleettest.Fleet(t, 2)
 	store.MustApply(t, slices.Concat(fleettest.ServiceOps(t, 0, 1), fleettest.ServiceOps(t, 0, 2))...)
-	first, second := fleettest.InboundPath(0, 0), fleettest.InboundPath(0, 1)
+	first, second := fleettest.ServicePath(0, 0), fleettest.ServicePath(0, 1)
 	old, next, changes := store.MustChange(t, fleettest.RemoveOp(first), fleettest.RemoveOp(second))
 	opens := func(pods string, objects ...intent.Path) LossReport {
 		return LossReport{Effects: []string{"on edge/c0: anybody could call the pods with " + pods + " in shop, which lose authorization and mutual TLS"}, Objects: objects}
@@ -239,13 +239,13 @@ func TestConsentCoversOnlyNamedObjects(t *testing.T) {
 }
 
 // chainGroup returns the operation that changes the group of a chain.
-func chainGroup(t testing.TB, set *state.Set, edit func(*intent.GroupSpec)) intent.Op {
-	return fleettest.PutOp(t, fleettest.ChainGroup, edited(fleettest.CopySpec(fleettest.ChainGroup, set.Get(fleettest.ChainGroup).Spec.(*intent.GroupSpec)), edit))
+func chainGroup(t testing.TB, st *state.State, edit func(*intent.GroupSpec)) intent.Op {
+	return fleettest.PutOp(t, fleettest.ChainGroup, edited(fleettest.CopySpec(fleettest.ChainGroup, st.Get(fleettest.ChainGroup).Spec.(*intent.GroupSpec)), edit))
 }
 
 func TestLossesOfAChainAreShort(t *testing.T) {
 	store := fleettest.Shops(t, fleettest.Chain{Shops: 300, HasTrustDomains: true})
-	old, next, changes := store.MustChange(t, chainGroup(t, store.Set(), func(s *intent.GroupSpec) {
+	old, next, changes := store.MustChange(t, chainGroup(t, store.State(), func(s *intent.GroupSpec) {
 		for i := range fleettest.LocalServices {
 			s.Placements[i].Selector = tierSelector("shpo")
 		}
@@ -261,13 +261,13 @@ func TestLossesOfAChainAreShort(t *testing.T) {
 
 func BenchmarkLosses(b *testing.B) {
 	chain := fleettest.Chain{Shops: 10_000, HasGateways: true, HasTrustDomains: true}
-	old := fleettest.Shops(b, chain).Set()
+	old := fleettest.Shops(b, chain).State()
 	mistyped := chain.ShopOp(b, 7)
 	mistyped.Object.Metadata.Labels["tier"] = "shpo"
 	for name, op := range map[string]intent.Op{
 		"new shop":       chain.ShopOp(b, chain.Shops),
 		"mistyped label": mistyped,
-		"access point":   fleettest.PutOp(b, fleettest.ChainInbound("local-0")+"/clients/local-1/access-points/read", fleettest.AccessPointSpec("GET")),
+		"access point":   fleettest.PutOp(b, fleettest.ChainService("local-0")+"/clients/local-1/access-points/read", fleettest.AccessPointSpec("GET")),
 		"placement":      chainGroup(b, old, func(s *intent.GroupSpec) { s.Placements[0].Selector = tierSelector("shpo") }),
 		"namespace":      chainGroup(b, old, func(s *intent.GroupSpec) { s.Namespace = "shpo" }),
 	} {
@@ -293,25 +293,25 @@ func TestUnconfirmedWritesOpenNothing(t *testing.T) {
 			store.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(i), fleettest.ClusterSpec(i), "tier", []string{"a", "a", "b"}[i]))
 		}
 		store.MustApply(t, slices.Concat(fleettest.GroupOps(t, 0, tierGroup("shop", "a", "b")), fleettest.GroupOps(t, 1, tierGroup("shop", "a", "a")), fleettest.ServiceOps(t, 0, 0))...)
-		sets := []*state.Set{store.Set()}
+		states := []*state.State{store.State()}
 		for range 12 {
-			old, basis := store.Set(), sets[max(0, len(sets)-rapid.SampledFrom([]int{1, 1, 2, 3}).Draw(rt, "age"))]
+			old, basis := store.State(), states[max(0, len(states)-rapid.SampledFrom([]int{1, 1, 2, 3}).Draw(rt, "age"))]
 			command := rules.Command{Kind: rules.Transact, At: fleettest.Epoch, Ops: rapid.SliceOfN(rapid.Custom(func(rt *rapid.T) intent.Op { return randomWrite(t, rt) }), 1, 2).Draw(rt, "write")}
 			var losses []string
 			lagging := state.NewWriter(&fleettest.LaggingLog{Log: store, Stale: basis})
-			_, err := lagging.Update(t.Context(), state.NormalPriority, func(set *state.Set) (*state.Outcome, error) {
-				d, err := rules.Decide(set, command)
+			_, err := lagging.Update(t.Context(), state.NormalPriority, func(st *state.State) (*state.Outcome, error) {
+				d, err := rules.Decide(st, command)
 				if err != nil {
 					return nil, err
 				}
-				losses = must(Losses(t.Context(), diff.New(set, d.Next, d.Changes), nil, nil)).Effects
+				losses = must(Losses(t.Context(), diff.New(st, d.Next, d.Changes), nil, nil)).Effects
 				return d.Outcome, nil
 			})
 			if err != nil {
 				continue
 			}
-			sets = append(sets, store.Set())
-			if lost := without(defensesOf(old), defensesOf(store.Set())); len(losses) == 0 && len(lost) > 0 {
+			states = append(states, store.State())
+			if lost := without(defensesOf(old), defensesOf(store.State())); len(losses) == 0 && len(lost) > 0 {
 				rt.Fatalf("the write needs no confirmation, and takes away %q", lost)
 			}
 		}
@@ -327,7 +327,7 @@ func without(all, others []string) []string {
 func randomWrite(t *testing.T, rt *rapid.T) intent.Op {
 	one := func(label string, of ...string) string { return rapid.SampledFrom(of).Draw(rt, label) }
 	g, i := rapid.IntRange(0, 1).Draw(rt, "group"), rapid.IntRange(0, 2).Draw(rt, "number")
-	in, raw := fleettest.InboundPath(g, i%2), fleettest.IstioResourcePath(g, i%2)
+	in, raw := fleettest.ServicePath(g, i%2), fleettest.IstioResourcePath(g, i%2)
 	switch one("kind", "cluster", "group", "inbound", "inbound", "client", "access point", "raw", "deletion") {
 	case "cluster":
 		spec := fleettest.ClusterSpec(i)
@@ -336,7 +336,7 @@ func randomWrite(t *testing.T, rt *rapid.T) intent.Op {
 	case "group":
 		return fleettest.PutOp(t, fleettest.GroupPath(g), tierGroup(one("namespace", "shop", "shop", "bank"), one("server", "a", "b"), one("client", "a", "b", "c")))
 	case "inbound":
-		spec := fleettest.InboundSpec(2*g + i%2)
+		spec := fleettest.ServiceSpec(2*g + i%2)
 		spec.AppLabel = one("appLabel", "app=server0", "app=server1")
 		spec.Authorization = one("authorization", "", intent.AuthorizeOpen, intent.AuthorizeAudit)
 		switch one("mesh", "", "", "plain", "none") {
@@ -361,15 +361,15 @@ func randomWrite(t *testing.T, rt *rapid.T) intent.Op {
 
 // defensesOf lists the defenses of some pods on every cluster, and the clusters that have objects. It
 // generates everything, and knows only the policies that randomWrite leads to.
-func defensesOf(set *state.Set) (out []string) {
-	for cluster := range set.List(intent.KindCluster, "") {
+func defensesOf(st *state.State) (out []string) {
+	for cluster := range st.List(intent.KindCluster, "") {
 		var objects []object
-		for _, unit := range plan.ClusterUnits(set, cluster.Path) {
+		for _, unit := range plan.ClusterUnits(st, cluster.Path) {
 			if unit.Kind() == intent.KindGroup {
 				continue
 			}
 			out = append(out, cluster.Path.Name()+" has intents")
-			configs, _ := generate.Configs(plan.Build(set, set.Get(unit), cluster))
+			configs, _ := generate.Configs(plan.Build(st, st.Get(unit), cluster))
 			for i := range configs {
 				objects = append(objects, object{Config: &configs[i]})
 			}
@@ -433,14 +433,14 @@ func TestDataPlaneChangeThatCutsCalls(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			m := fleettest.Fleet(t, 2)
-			m.MustApply(t, fleettest.PutOp(t, fleettest.InboundPath(0, 0).Parent()+"/outbound-intents/bank", &intent.OutboundSpec{
-				App: "client", ExternalServiceName: "bank.example.com", Port: 80, Protocol: "HTTP", TLS: &intent.OutboundTLS{Mode: intent.TLSSimple},
+			m.MustApply(t, fleettest.PutOp(t, fleettest.ServicePath(0, 0).Parent()+"/outbound-intents/bank", &intent.ExternalServiceSpec{
+				App: "client", ExternalServiceName: "bank.example.com", Port: 80, Protocol: "HTTP", TLS: &intent.ExternalServiceTLS{Mode: intent.TLSSimple},
 			}))
-			old, path := m.Set(), fleettest.ClusterPath(test.cluster)
+			old, path := m.State(), fleettest.ClusterPath(test.cluster)
 			spec := *old.Get(path).Spec.(*intent.ClusterSpec)
 			spec.DataPlane = test.plane
 			m.MustApply(t, fleettest.PutOp(t, path, &spec, "index", fmt.Sprint(test.cluster)))
-			got, err := Losses(t.Context(), diff.New(old, m.Set(), old.ChangesTo(m.Set(), []intent.Path{path})), nil, nil)
+			got, err := Losses(t.Context(), diff.New(old, m.State(), old.ChangesTo(m.State(), []intent.Path{path})), nil, nil)
 			if err != nil || !slices.Equal(got.Effects, test.want) {
 				t.Errorf("got %q and the error %v, want %q", got, err, test.want)
 			}

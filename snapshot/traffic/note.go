@@ -15,17 +15,17 @@ import (
 // notes returns the effects of the changes that belong to no declared call, each as a sentence: ports of
 // the pods that open or close, and services whose identity callers can't check.
 func (c *comparison) notes() (out []string) {
-	before, after, old, next := c.before, c.after, c.before.set, c.after.set
+	before, after, old, next := c.before, c.after, c.before.state, c.after.state
 	clusters := map[note][]string{}
 	var order []note
 	for _, path := range c.units {
-		inbound := next.Get(path)
-		if path.Kind() != intent.KindInbound || inbound == nil || !inbound.Spec.(*intent.InboundSpec).HasSidecar() {
+		service := next.Get(path)
+		if path.Kind() != intent.KindService || service == nil || !service.Spec.(*intent.ServiceSpec).HasSidecar() {
 			continue
 		}
-		servers := slices.DeleteFunc(after.among(next.ServerClusters(inbound)), func(cluster intent.Path) bool { return !after.canSee(cluster, path) })
+		servers := slices.DeleteFunc(after.among(next.ServerClusters(service)), func(cluster intent.Path) bool { return !after.canSee(cluster, path) })
 		for _, cluster := range servers {
-			for _, n := range append(portNotes(before, after, inbound, cluster), patternNotes(before, after, inbound, cluster)...) {
+			for _, n := range append(portNotes(before, after, service, cluster), patternNotes(before, after, service, cluster)...) {
 				if clusters[n] == nil {
 					order = append(order, n)
 				}
@@ -34,9 +34,9 @@ func (c *comparison) notes() (out []string) {
 				}
 			}
 		}
-		if (len(servers) > 0 || after.canSee("", path)) && isUnverified(next, inbound) && !isUnverified(old, old.Get(path)) {
+		if (len(servers) > 0 || after.canSee("", path)) && isUnverified(next, service) && !isUnverified(old, old.Get(path)) {
 			out = append(out, fmt.Sprintf("callers on other clusters accept any workload of the mesh as %s: name the account of app %s in the group's serviceAccounts",
-				next.Host(inbound), inbound.Spec.(*intent.InboundSpec).App))
+				next.Host(service), service.Spec.(*intent.ServiceSpec).App))
 		}
 	}
 	var merged []note // each with the clusters in its predicate, and without its label
@@ -73,18 +73,18 @@ func (n note) sentences(labels []string) (out []string) {
 	return out
 }
 
-// isUnverified reports whether other clusters call an inbound, which may be nil, without knowing its identity.
-func isUnverified(set *state.Set, inbound *intent.Object) bool {
-	if inbound == nil || set.Get(inbound.Path.Group()).Spec.(*intent.GroupSpec).ServiceAccounts[inbound.Spec.(*intent.InboundSpec).App] != "" {
+// isUnverified reports whether other clusters call a service, which may be nil, without knowing its identity.
+func isUnverified(st *state.State, service *intent.Object) bool {
+	if service == nil || st.Get(service.Path.Group()).Spec.(*intent.GroupSpec).ServiceAccounts[service.Spec.(*intent.ServiceSpec).App] != "" {
 		return false
 	}
-	reach, servers := set.Reach(inbound), set.ServerClusters(inbound)
-	if !reach.Scope().IsShared() { // all servers have the same callers then, apart from themselves
+	visibility, servers := st.Visibility(service), st.ServerClusters(service)
+	if !visibility.Scope().IsShared() { // all servers have the same callers then, apart from themselves
 		servers = servers[:min(2, len(servers))]
 	}
-	for client := range set.List(intent.KindClient, inbound.Path) {
+	for client := range st.List(intent.KindClient, service.Path) {
 		for _, server := range servers {
-			if slices.ContainsFunc(reach.CallersOf(client, server), func(caller intent.Path) bool { return caller != server }) {
+			if slices.ContainsFunc(visibility.CallersOf(client, server), func(caller intent.Path) bool { return caller != server }) {
 				return true
 			}
 		}
@@ -92,10 +92,10 @@ func isUnverified(set *state.Set, inbound *intent.Object) bool {
 	return false
 }
 
-// portNotes says how the ports of an inbound's pods that no service has close or open on a cluster.
-func portNotes(before, after *survey, inbound *intent.Object, cluster intent.Path) (out []note) {
-	spec, namespace := inbound.Spec.(*intent.InboundSpec), after.set.Namespace(inbound.Path)
-	if namespace == plan.RootNamespace(clusterSpec(after.set, cluster)) { // it gets no policies
+// portNotes says how the ports of a service intent's pods that no service has close or open on a cluster.
+func portNotes(before, after *graphBuilder, service *intent.Object, cluster intent.Path) (out []note) {
+	spec, namespace := service.Spec.(*intent.ServiceSpec), after.state.Namespace(service.Path)
+	if namespace == plan.RootNamespace(clusterSpec(after.state, cluster)) { // it gets no policies
 		return nil
 	}
 	was, wasOpen := before.otherPorts(namespace, spec.AppLabel, cluster)
@@ -118,16 +118,16 @@ func portNotes(before, after *survey, inbound *intent.Object, cluster intent.Pat
 
 // otherPorts returns the callers to whom the intents close the unlisted ports of some pods, or "", and
 // the ports that stay open.
-func (s *survey) otherPorts(namespace, appLabel string, cluster intent.Path) (closedTo string, open []int) {
-	record := s.set.Get(cluster)
+func (s *graphBuilder) otherPorts(namespace, appLabel string, cluster intent.Path) (closedTo string, open []int) {
+	record := s.state.Get(cluster)
 	var listed []int
 	isRestricted := false
-	for inbound := range s.set.InboundsSelecting(namespace, appLabel) {
-		spec := inbound.Spec.(*intent.InboundSpec)
-		if record == nil || !spec.HasSidecar() || !s.set.IsAppOnCluster(inbound.Path.Group(), spec.App, record) {
+	for service := range s.state.ServicesSelecting(namespace, appLabel) {
+		spec := service.Spec.(*intent.ServiceSpec)
+		if record == nil || !spec.HasSidecar() || !s.state.IsAppOnCluster(service.Path.Group(), spec.App, record) {
 			continue
 		}
-		open, isRestricted = append(open, spec.OpenPorts...), isRestricted || intent.RestrictsCallers(inbound)
+		open, isRestricted = append(open, spec.OpenPorts...), isRestricted || intent.RestrictsCallers(service)
 		for _, port := range spec.AllPorts() {
 			listed = append(listed, port.PodPort())
 		}

@@ -10,25 +10,25 @@ import (
 
 // TestNotes makes one write after the other for a service on one cluster, with a client on another.
 func TestNotes(t *testing.T) {
-	m, path := fleettest.Clusters(t, 2), fleettest.InboundPath(0, 0)
+	m, path := fleettest.Clusters(t, 2), fleettest.ServicePath(0, 0)
 	m.MustApply(t, fleettest.GroupOps(t, 0, fleettest.GroupSpec("shop", 0, 1))...)
-	inbound := func(authorization string, openPorts ...int) intent.Op {
-		spec := fleettest.InboundSpec(0)
+	service := func(authorization string, openPorts ...int) intent.Op {
+		spec := fleettest.ServiceSpec(0)
 		spec.OpenPorts, spec.Authorization = openPorts, authorization
 		return fleettest.PutOp(t, path, spec)
 	}
 	named := fleettest.GroupSpec("shop", 0, 1)
-	named.ServiceAccounts = map[string]string{fleettest.InboundSpec(0).App: "server"}
+	named.ServiceAccounts = map[string]string{fleettest.ServiceSpec(0).App: "server"}
 	for i, step := range []struct {
 		op   intent.Op
 		want []string
 	}{
-		{inbound(intent.AuthorizeOpen), []string{"on edge/c0 are closed to callers without a sidecar"}},
-		{inbound(intent.AuthorizeOpen, 9090), []string{"on edge/c0 is open to every caller"}},
+		{service(intent.AuthorizeOpen), []string{"on edge/c0 are closed to callers without a sidecar"}},
+		{service(intent.AuthorizeOpen, 9090), []string{"on edge/c0 is open to every caller"}},
 		{fleettest.PutOp(t, path+"/clients/c", fleettest.ClientSpec()), []string{"accept any workload of the mesh as"}},
-		{inbound(intent.AuthorizeClients, 9090), []string{"closed to every caller that no intent admits"}},
+		{service(intent.AuthorizeClients, 9090), []string{"closed to every caller that no intent admits"}},
 		{fleettest.PutOp(t, path.Group(), named), nil},
-		{inbound(intent.AuthorizeClients), []string{"is no longer open to every caller"}},
+		{service(intent.AuthorizeClients), []string{"is no longer open to every caller"}},
 		{fleettest.PutOp(t, path.Group(), fleettest.GroupSpec("shop", 0, 1)), []string{"accept any workload of the mesh as"}},
 	} {
 		old, next, changes := m.MustChange(t, step.op)

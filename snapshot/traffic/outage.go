@@ -14,25 +14,25 @@ import (
 
 // NewOutage returns the effect of losing a cluster. The objects of the other clusters stay as they
 // are: their proxies notice that the instances fail, and use others.
-func NewOutage(ctx context.Context, set *state.Set, cluster intent.Path, canSee func(cluster intent.Path, intents ...intent.Path) bool) (*response.Outage, error) {
-	return newOutage(ctx, newFleet(canSee, set), cluster)
+func NewOutage(ctx context.Context, st *state.State, cluster intent.Path, canSee func(cluster intent.Path, intents ...intent.Path) bool) (*response.Outage, error) {
+	return newOutage(ctx, newFleet(canSee, st), cluster)
 }
 
 func newOutage(ctx context.Context, f *fleet, cluster intent.Path) (*response.Outage, error) {
-	set := f.sets[0]
-	s, groups := newSurvey(set, f), newClusterGroups(f, nil)
+	st := f.states[0]
+	s, groups := newGraphBuilder(st, f), newClusterGroups(f, nil)
 	out := &response.Outage{Cluster: cluster.ClusterName(), Services: []response.ServiceLoss{}, Calls: []response.CallLoss{}}
 	var units []intent.Path
-	for _, path := range plan.ClusterUnits(set, cluster) {
-		unit := set.Get(path)
-		if unit.Kind() != intent.KindInbound || !contains(set.ServerClusters(unit), cluster) || !s.canSee(cluster, path) {
+	for _, path := range plan.ClusterUnits(st, cluster) {
+		unit := st.Get(path)
+		if unit.Kind() != intent.KindService || !contains(st.ServerClusters(unit), cluster) || !s.canSee(cluster, path) {
 			continue
 		}
 		units = append(units, path)
-		out.Services = append(out.Services, newServiceLoss(set, unit, cluster, groups))
+		out.Services = append(out.Services, newServiceLoss(st, unit, cluster, groups))
 	}
 	var callers clusterLists
-	callers.addCallers(set, inboundsOf(set, units), cluster)
+	callers.addCallers(st, servicesOf(st, units), cluster)
 	f.apart[cluster] = true
 	f.choose(units, callers.union())
 	if err := s.addUnits(ctx, units); err != nil {
@@ -45,9 +45,9 @@ func newOutage(ctx context.Context, f *fleet, cluster intent.Path) (*response.Ou
 	return out, nil
 }
 
-func newServiceLoss(set *state.Set, inbound *intent.Object, cluster intent.Path, groups *clusterGroups) response.ServiceLoss {
-	loss := response.ServiceLoss{Intent: inbound.Path, Host: set.Host(inbound), Clusters: []string{}}
-	for _, server := range set.ServerClusters(inbound) {
+func newServiceLoss(st *state.State, service *intent.Object, cluster intent.Path, groups *clusterGroups) response.ServiceLoss {
+	loss := response.ServiceLoss{Intent: service.Path, Host: st.Host(service), Clusters: []string{}}
+	for _, server := range st.ServerClusters(service) {
 		if server != cluster {
 			loss.Clusters = append(loss.Clusters, server.ClusterName())
 		}
@@ -61,7 +61,7 @@ func newServiceLoss(set *state.Set, inbound *intent.Object, cluster intent.Path,
 }
 
 // lossesOf returns the effect of a lost cluster on a call, for callers on other clusters.
-func (s *survey) lossesOf(key callKey, lost string, groups *clusterGroups) []response.CallLoss {
+func (s *graphBuilder) lossesOf(key callKey, lost string, groups *clusterGroups) []response.CallLoss {
 	var out []response.CallLoss
 	var answering []string // the To of each loss in words
 	ways := s.calls[key].ways

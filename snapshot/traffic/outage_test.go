@@ -29,8 +29,8 @@ func TestOutage(t *testing.T) {
 			"calls of prod/web on edge/b to reviews.shop.mesh.internal:9080 fail over to its own cluster",
 		}},
 	} {
-		set := fleettest.ReadFleet(t, "../generate/testdata/"+test.fleet+"/in.yaml")
-		outage, err := NewOutage(t.Context(), set, intent.ClusterPath("edge", test.cluster), nil)
+		st := fleettest.ReadFleet(t, "../generate/testdata/"+test.fleet+"/in.yaml")
+		outage, err := NewOutage(t.Context(), st, intent.ClusterPath("edge", test.cluster), nil)
 		if err != nil {
 			t.Fatal(err)
 		}

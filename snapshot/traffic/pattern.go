@@ -16,32 +16,32 @@ type principalPattern struct {
 	excluded   []string
 }
 
-// patternNotes says how the patterns change by which an inbound admits its clients on a cluster. They
+// patternNotes says how the patterns change by which a service admits its clients on a cluster. They
 // match more than the declared calls.
-func patternNotes(before, after *survey, inbound *intent.Object, cluster intent.Path) (out []note) {
-	was, is := principalPatterns(before.set, inbound.Path, cluster), principalPatterns(after.set, inbound.Path, cluster)
+func patternNotes(before, after *graphBuilder, service *intent.Object, cluster intent.Path) (out []note) {
+	was, is := principalPatterns(before.state, service.Path, cluster), principalPatterns(after.state, service.Path, cluster)
 	for _, p := range is {
 		if !slices.ContainsFunc(was, func(o principalPattern) bool {
 			return o.principals == p.principals && slices.Equal(o.excluded, p.excluded)
 		}) {
-			out = append(out, note{subject: after.set.Host(inbound), predicate: "admits " + p.principals + describeExclusions(p.excluded) + ", also from unregistered clusters: exactPrincipals turns the pattern off"})
+			out = append(out, note{subject: after.state.Host(service), predicate: "admits " + p.principals + describeExclusions(p.excluded) + ", also from unregistered clusters: exactPrincipals turns the pattern off"})
 		}
 	}
 	for _, p := range was {
 		if !slices.ContainsFunc(is, func(o principalPattern) bool { return o.principals == p.principals }) {
-			out = append(out, note{subject: after.set.Host(inbound), predicate: "no longer has the pattern " + p.principals})
+			out = append(out, note{subject: after.state.Host(service), predicate: "no longer has the pattern " + p.principals})
 		}
 	}
 	return out
 }
 
-func principalPatterns(set *state.Set, inbound, cluster intent.Path) (out []principalPattern) {
-	if o := set.Get(inbound); o == nil || !intent.RestrictsCallers(o) {
+func principalPatterns(st *state.State, service, cluster intent.Path) (out []principalPattern) {
+	if o := st.Get(service); o == nil || !intent.RestrictsCallers(o) {
 		return nil
 	}
-	for o := range set.List(intent.KindClient, inbound) {
-		client := plan.NewClient(set, o)
-		for _, pattern := range client.DomainsAt(set, cluster).Patterns {
+	for o := range st.List(intent.KindClient, service) {
+		client := plan.NewClient(st, o)
+		for _, pattern := range client.DomainsAt(st, cluster).Patterns {
 			var principals []string
 			for _, namespace := range client.Namespaces {
 				principals = append(principals, plan.Identity{TrustDomain: "*" + pattern.Suffix, Namespace: namespace, ServiceAccount: client.ServiceAccount}.String())

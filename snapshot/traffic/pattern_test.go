@@ -13,8 +13,8 @@ import (
 // policies admit the client of the first shop.
 func TestPatternNotes(t *testing.T) {
 	chain := fleettest.Chain{Shops: 2, HasTrustDomains: true}
-	m, path, center := fleettest.Shops(t, chain), fleettest.ChainInbound("central-0"), fleettest.DataCenterPath(0)
-	exact := fleettest.ChainInboundSpec("central-0")
+	m, path, center := fleettest.Shops(t, chain), fleettest.ChainService("central-0"), fleettest.DataCenterPath(0)
+	exact := fleettest.ChainServiceSpec("central-0")
 	exact.ExactPrincipals = true
 	const pattern, unregistered = "*.shops.example/ns/shop/sa/local-0", ", also from unregistered clusters: exactPrincipals turns the pattern off"
 	for _, step := range []struct {
@@ -34,16 +34,16 @@ func TestPatternNotes(t *testing.T) {
 		{"exactPrincipals", fleettest.PutOp(t, path, exact), []string{"no longer has the pattern " + pattern}, false},
 	} {
 		old, next, _ := m.MustChange(t, step.op)
-		after := newSurvey(next, newFleet(nil, next))
+		after := newGraphBuilder(next, newFleet(nil, next))
 		var got []string
-		for _, n := range patternNotes(newSurvey(old, newFleet(nil, old)), after, next.Get(path), center) {
+		for _, n := range patternNotes(newGraphBuilder(old, newFleet(nil, old)), after, next.Get(path), center) {
 			got = append(got, n.predicate)
 		}
 		if diff := cmp.Diff(step.want, got); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", step.write, diff)
 		}
 		e := evaluation{id: identity{"shop-0.shops.example", "shop", "local-0"}, cluster: clusterSpec(next, center), port: 8080, isHTTP: true}
-		if v := e.judge(after.policiesOf(after.podsOf(next.Get(path), center))); allowsAny(&v.Access) != step.isAdmitted {
+		if v := e.decide(after.policiesOf(after.podsOf(next.Get(path), center))); allowsAny(&v.Access) != step.isAdmitted {
 			t.Errorf("after %s the first shop has the access %+v, want any: %t", step.write, v.Access, step.isAdmitted)
 		}
 	}

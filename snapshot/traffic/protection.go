@@ -25,20 +25,20 @@ import (
 
 // A protection has all policies of some pods on one cluster.
 type protection struct {
-	set      *state.Set
-	cluster  *intent.ClusterSpec // nil if the Set does not have it
-	inbounds []*intent.Object
+	state    *state.State
+	cluster  *intent.ClusterSpec // nil if the State does not have it
+	services []*intent.Object
 	policies []object                    // generated and raw
 	grants   map[intent.Path]plan.Policy // the enforced ALLOW policy of each client
 }
 
-// addInbound adds the policies of an inbound, as sidecars enforce them. Other data planes enforce the same.
-func (p *protection) addInbound(d *diff.Diff, inbound, cluster *intent.Object) {
-	u := plan.SidecarAccess(p.set, inbound, cluster)
-	if !inbound.Spec.(*intent.InboundSpec).HasSidecar() {
-		u = d.Classifier(p.set, inbound, plan.AllParts).ClassOf(cluster).Output().Plan
+// addService adds the policies of a service, as sidecars enforce them. Other data planes enforce the same.
+func (p *protection) addService(d *diff.Diff, service, cluster *intent.Object) {
+	u := plan.SidecarAccess(p.state, service, cluster)
+	if !service.Spec.(*intent.ServiceSpec).HasSidecar() {
+		u = d.Classifier(p.state, service, plan.AllParts).ClassOf(cluster).Output().Plan
 	}
-	p.inbounds = append(p.inbounds, inbound)
+	p.services = append(p.services, service)
 	configs := generate.SidecarPolicies(u)
 	for i := range configs {
 		if slices.Contains(protectionTypes, configs[i].Type.ID) {
@@ -49,7 +49,7 @@ func (p *protection) addInbound(d *diff.Diff, inbound, cluster *intent.Object) {
 		p.grants = map[intent.Path]plan.Policy{}
 	}
 	for _, policy := range u.Inbound.Access.Policies {
-		if policy.Kind == plan.ClientPolicy && policy.Action == intent.Allow && intent.RestrictsCallers(inbound) {
+		if policy.Kind == plan.ClientPolicy && policy.Action == intent.Allow && intent.RestrictsCallers(service) {
 			p.grants[policy.Owner] = policy
 		}
 	}
@@ -78,8 +78,8 @@ const otherPort = 0
 // adds to a service or to its openPorts is not among them: nobody has relied on its protection.
 func (p *protection) ports() []int {
 	ports := append(portsWithOwnMode(ofType(p.policies, resource.PeerAuthentication)), otherPort)
-	for _, inbound := range p.inbounds {
-		for _, port := range inbound.Spec.(*intent.InboundSpec).AllPorts() {
+	for _, service := range p.services {
+		for _, port := range service.Spec.(*intent.ServiceSpec).AllPorts() {
 			ports = append(ports, port.PodPort())
 		}
 	}
@@ -307,25 +307,25 @@ func isAboutCaller(key string) bool {
 func (p *protection) clientLosses(next *protection) (out []loss) {
 	for path, is := range next.grants {
 		was, hadGrant := p.grants[path]
-		client, name := p.set.Get(path), "client "+path.Name()
-		if client == nil || hadGrant && reflect.DeepEqual(was, is) || !slices.Contains(p.inbounds, p.set.Get(path.Inbound())) {
+		client, name := p.state.Get(path), "client "+path.Name()
+		if client == nil || hadGrant && reflect.DeepEqual(was, is) || !slices.Contains(p.services, p.state.Get(path.Service())) {
 			continue
 		}
-		isNew := func(origin intent.Path) bool { return p.set.Get(origin) == nil }
+		isNew := func(origin intent.Path) bool { return p.state.Get(origin) == nil }
 		isNewGrant := func(origin intent.Path) bool {
-			spec, ok := next.set.Get(origin).Spec.(*intent.AccessPointSpec)
+			spec, ok := next.state.Get(origin).Spec.(*intent.AccessPointSpec)
 			return ok && spec.Action == intent.Allow && !slices.Contains(was.Origins, origin)
 		}
 		switch {
 		case !hadGrant && slices.ContainsFunc(is.Origins, isNew):
-		case intent.RestrictsCallers(p.set.Get(path.Inbound())) && p.set.RestrictsClient(client) && !next.set.RestrictsClient(next.set.Get(path)):
+		case intent.RestrictsCallers(p.state.Get(path.Service())) && p.state.RestrictsClient(client) && !next.state.RestrictsClient(next.state.Get(path)):
 			out = append(out, loss{about: path, opening: name + " could make every call to", closing: " (access: listed keeps it to its access points)"})
 		case hadGrant && !slices.ContainsFunc(is.Origins, isNewGrant):
 			if lost := lostLimits(&was, &is); len(lost) > 0 {
 				out = append(out, loss{about: path, opening: name + " could call", closing: " without a limit on " + joinWith(lost, " and ")})
 			}
 		}
-		if callers := newCallers(&was, &is, next.set.Get(path)); callers != "" {
+		if callers := newCallers(&was, &is, next.state.Get(path)); callers != "" {
 			out = append(out, loss{about: path, opening: callers + " could pass for " + name + " and call"})
 		}
 	}
@@ -424,11 +424,11 @@ func (p *protection) outsideLosses(next *protection) (out []loss) {
 type exposure struct{ isExposed, limitsAddresses, needsToken bool }
 
 func (p *protection) exposureAt(port int) (e exposure) {
-	for _, inbound := range p.inbounds {
-		spec := inbound.Spec.(*intent.InboundSpec)
+	for _, service := range p.services {
+		spec := service.Spec.(*intent.ServiceSpec)
 		if slices.ContainsFunc(spec.AllPorts(), func(p intent.ServicePort) bool { return p.PodPort() == port }) {
 			e.isExposed = e.isExposed || spec.ExternalSupport
-			e.limitsAddresses = e.limitsAddresses || p.set.RestrictsAddresses(inbound)
+			e.limitsAddresses = e.limitsAddresses || p.state.RestrictsAddresses(service)
 			e.needsToken = e.needsToken || spec.NeedsOutsideToken()
 		}
 	}

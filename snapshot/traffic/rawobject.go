@@ -51,21 +51,21 @@ type rawKey struct {
 }
 
 // isDelivered reports whether a cluster receives the objects of an Istio resource or a generator.
-func isDelivered(set *state.Set, unit, cluster *intent.Object) bool {
-	return plan.Concerns(set, unit, cluster) && !set.IsLeftOut(unit, state.WholeIntent, cluster.Path)
+func isDelivered(st *state.State, unit, cluster *intent.Object) bool {
+	return plan.Concerns(st, unit, cluster) && !st.IsLeftOut(unit, state.WholeIntent, cluster.Path)
 }
 
 // rawObjects returns the objects that a cluster gets from some Istio resources and from all generators.
-func (s *survey) rawObjects(cluster intent.Path, resources []*intent.Object) (out []object) {
-	record := s.set.Get(cluster)
-	for _, unit := range slices.AppendSeq(resources, s.set.GeneratorResults(cluster)) {
-		if !isDelivered(s.set, unit, record) {
+func (s *graphBuilder) rawObjects(cluster intent.Path, resources []*intent.Object) (out []object) {
+	record := s.state.Get(cluster)
+	for _, unit := range slices.AppendSeq(resources, s.state.GeneratorResults(cluster)) {
+		if !isDelivered(s.state, unit, record) {
 			continue
 		}
 		key := rawKey{unit.Path, record.Spec.(*intent.ClusterSpec).ClusterDomain}
 		configs, isKnown := s.raw[key]
 		if !isKnown {
-			configs = diff.Generate(s.set, unit, record).Configs
+			configs = diff.Generate(s.state, unit, record).Configs
 			s.raw[key] = configs
 		}
 		for i := range configs {
@@ -75,19 +75,19 @@ func (s *survey) rawObjects(cluster intent.Path, resources []*intent.Object) (ou
 	return out
 }
 
-func (s *survey) hasRawObjects() bool {
-	return s.set.Len(intent.KindIstioResource)+s.set.Len(intent.KindGeneratorResult) > 0
+func (s *graphBuilder) hasRawObjects() bool {
+	return s.state.Len(intent.KindIstioResource)+s.state.Len(intent.KindGeneratorResult) > 0
 }
 
 // rawObjectsIn returns the raw objects of some types that a cluster gets in some namespaces.
-func (s *survey) rawObjectsIn(cluster intent.Path, namespaces []string, types ...resource.TypeID) []object {
+func (s *graphBuilder) rawObjectsIn(cluster intent.Path, namespaces []string, types ...resource.TypeID) []object {
 	if !s.hasRawObjects() {
 		return nil
 	}
 	var resources []*intent.Object
 	for _, namespace := range sorted.Unique(namespaces) {
 		for _, id := range types {
-			resources = slices.AppendSeq(resources, s.set.ResourcesIn(resource.Types[id].Group, resource.Types[id].Kind, namespace))
+			resources = slices.AppendSeq(resources, s.state.ResourcesIn(resource.Types[id].Group, resource.Types[id].Kind, namespace))
 		}
 	}
 	return slices.DeleteFunc(s.rawObjects(cluster, resources), func(o object) bool {
@@ -110,8 +110,8 @@ func gatewayPods(cluster intent.Path, g *intent.Gateway) pods {
 
 // rawObjectsOf returns the raw objects of some types that apply to pods, or may. They are in the
 // namespace of the pods or in the root namespace.
-func (s *survey) rawObjectsOf(p pods, types ...resource.TypeID) (out []object) {
-	record := clusterSpec(s.set, p.cluster)
+func (s *graphBuilder) rawObjectsOf(p pods, types ...resource.TypeID) (out []object) {
+	record := clusterSpec(s.state, p.cluster)
 	for _, o := range s.rawObjectsIn(p.cluster, []string{p.namespace, plan.RootNamespace(record)}, types...) {
 		if isSelected, doubt := p.isSelectedBy(o, record); isSelected {
 			o.doubt = doubt

@@ -11,27 +11,27 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// serviceCalls surveys the calls of one inbound.
+// serviceCalls surveys the calls of one service.
 type serviceCalls struct {
-	*survey
-	inbound *intent.Object
-	to      string // the node of the serving app
-	reach   state.Reach
-	servers []intent.Path
-	routes  map[intent.Path]*plan.CallerRoutes // by the caller's cluster
+	*graphBuilder
+	service    *intent.Object
+	to         string // the node of the serving app
+	visibility state.Visibility
+	servers    []intent.Path
+	routes     map[intent.Path]*plan.CallerRoutes // by the caller's cluster
 }
 
-func (s *survey) newServiceCalls(inbound *intent.Object) *serviceCalls {
+func (s *graphBuilder) newServiceCalls(service *intent.Object) *serviceCalls {
 	return &serviceCalls{
-		survey: s, inbound: inbound, reach: s.set.Reach(inbound), servers: s.set.ServerClusters(inbound), routes: map[intent.Path]*plan.CallerRoutes{},
+		graphBuilder: s, service: service, visibility: s.state.Visibility(service), servers: s.state.ServerClusters(service), routes: map[intent.Path]*plan.CallerRoutes{},
 	}
 }
 
 // from returns the routes from a cluster.
 func (c *serviceCalls) from(cluster intent.Path) *plan.CallerRoutes {
 	if c.routes[cluster] == nil {
-		c.work += 1 + len(c.reach.ServersFor(cluster))
-		c.routes[cluster] = plan.RoutesFrom(c.set, c.inbound, c.set.Get(cluster))
+		c.work += 1 + len(c.visibility.ServersFor(cluster))
+		c.routes[cluster] = plan.RoutesFrom(c.state, c.service, c.state.Get(cluster))
 	}
 	return c.routes[cluster]
 }
@@ -43,16 +43,16 @@ type caller struct {
 }
 
 // identityOn returns the identity of the caller's workloads on a cluster.
-func (from caller) identityOn(set *state.Set, cluster intent.Path) identity {
-	return identity{trustDomain: clusterSpec(set, cluster).TrustDomain, namespace: from.Namespace, account: from.account}
+func (from caller) identityOn(st *state.State, cluster intent.Path) identity {
+	return identity{trustDomain: clusterSpec(st, cluster).TrustDomain, namespace: from.Namespace, account: from.account}
 }
 
 // callersOf returns a caller for each identity of a client. If another client has the same app and service
 // account and other pods, the labels of the caller are not known.
 func (c *serviceCalls) callersOf(o *intent.Object) (out []caller) {
-	client := plan.NewClient(c.set, o)
+	client := plan.NewClient(c.state, o)
 	labels := plan.Labels(client.Spec.AppLabel)
-	for other := range c.set.List(intent.KindClient, c.inbound.Path) {
+	for other := range c.state.List(intent.KindClient, c.service.Path) {
 		spec := other.Spec.(*intent.ClientSpec)
 		if spec.App == client.Spec.App && spec.ServiceAccount == client.Spec.ServiceAccount && spec.AppLabel != client.Spec.AppLabel &&
 			intent.ClientGroup(other) == intent.ClientGroup(o) {
@@ -67,15 +67,15 @@ func (c *serviceCalls) callersOf(o *intent.Object) (out []caller) {
 
 func (c *serviceCalls) addClient(client *intent.Object, ports []intent.ServicePort) {
 	node := c.appNode(intent.ClientGroup(client), client.Spec.(*intent.ClientSpec).App)
-	clusters := c.set.ClientClusters(client)
-	if len(clusters) == 0 && !plan.IsIngressClient(c.set, client) && c.canSee("", c.inbound.Path, client.Path) {
+	clusters := c.state.ClientClusters(client)
+	if len(clusters) == 0 && !plan.IsIngressClient(c.state, client) && c.canSee("", c.service.Path, client.Path) {
 		for _, port := range ports {
-			c.add(callKey{from: node, to: c.to, host: c.set.Host(c.inbound), port: port.Port}, c.inbound.Path, port.Protocol, "", c.wayFromAddresses(client, port))
+			c.add(callKey{from: node, to: c.to, host: c.state.Host(c.service), port: port.Port}, c.service.Path, port.Protocol, "", c.wayFromAddresses(client, port))
 		}
 	}
 	for _, from := range c.callersOf(client) {
 		for _, cluster := range c.among(clusters) {
-			if c.work <= maxWork && c.canSee(cluster, c.inbound.Path, client.Path) {
+			if c.work <= maxWork && c.canSee(cluster, c.service.Path, client.Path) {
 				c.addCaller(node, from, cluster, ports)
 			}
 		}
@@ -85,12 +85,12 @@ func (c *serviceCalls) addClient(client *intent.Object, ports []intent.ServicePo
 // addCaller adds the calls that a caller of a node makes from a cluster: by the global name, and by per-cluster names.
 func (c *serviceCalls) addCaller(node string, from caller, cluster intent.Path, ports []intent.ServicePort) {
 	for _, port := range ports {
-		key := callKey{from: node, identity: from.identityOn(c.set, cluster).String(), to: c.to, host: c.from(cluster).Host, port: port.Port}
-		c.add(key, c.inbound.Path, port.Protocol, cluster, c.wayOf(from, cluster, port))
+		key := callKey{from: node, identity: from.identityOn(c.state, cluster).String(), to: c.to, host: c.from(cluster).Host, port: port.Port}
+		c.add(key, c.service.Path, port.Protocol, cluster, c.wayOf(from, cluster, port))
 		c.calls[key].caller = from
 		if host, way, hasNames := c.wayByName(from, cluster, port); hasNames && (from.Client != "" || mayBePossible(&way)) {
 			key.host = host
-			c.add(key, c.inbound.Path, port.Protocol, cluster, way)
+			c.add(key, c.service.Path, port.Protocol, cluster, way)
 			c.calls[key].caller = from
 		}
 	}
@@ -100,8 +100,8 @@ func (c *serviceCalls) addCaller(node string, from caller, cluster intent.Path, 
 func (c *serviceCalls) wayOf(from caller, cluster intent.Path, port intent.ServicePort) response.Way {
 	r := c.from(cluster)
 	routes := r.OfCaller(from.Caller, port)
-	way := c.newWay(r, routes, port, cluster, from.identityOn(c.set, cluster), from.Caller)
-	if from.Client != "" && len(c.reach.ServersFor(cluster)) == 0 && c.admitsIdentity(from.identityOn(c.set, cluster), cluster, port) {
+	way := c.newWay(r, routes, port, cluster, from.identityOn(c.state, cluster), from.Caller)
+	if from.Client != "" && len(c.visibility.ServersFor(cluster)) == 0 && c.admitsIdentity(from.identityOn(c.state, cluster), cluster, port) {
 		way.Problems = append(slices.Clip(way.Problems), notEnforced) // it is out of scope
 	}
 	if from.Client != "" || mayBePossible(&way) {
@@ -117,7 +117,7 @@ func (c *serviceCalls) wayByName(from caller, cluster intent.Path, port intent.S
 	if len(routes) == 0 {
 		return host, way, false
 	}
-	way = c.newWay(r, routes, port, cluster, from.identityOn(c.set, cluster), from.Caller)
+	way = c.newWay(r, routes, port, cluster, from.identityOn(c.state, cluster), from.Caller)
 	app := pods{cluster: cluster, namespace: from.Namespace, labels: from.Labels}
 	for i, route := range way.Routes {
 		way.Routes[i].ByName = true
@@ -154,14 +154,14 @@ func (c *serviceCalls) addRawRoutes(way *response.Way, r *plan.CallerRoutes, fro
 	if !r.Service.IsInMesh() {
 		return
 	}
-	namespace := c.set.Namespace(c.inbound.Path)
+	namespace := c.state.Namespace(c.service.Path)
 	ruleNamespace := func(host string) string {
-		if host == r.OwnHost || from.namespace == "" || plan.ServedPlane(c.set, c.inbound, c.set.Get(from.cluster)).HasZtunnel() {
+		if host == r.OwnHost || from.namespace == "" || plan.ServedPlane(c.state, c.service, c.state.Get(from.cluster)).HasZtunnel() {
 			return namespace
 		}
 		return from.namespace
 	}
-	hasRules := len(plan.RoutingRules(c.set, c.set.InboundsOfService(c.inbound))) > 0
+	hasRules := len(plan.RoutingRules(c.state, c.state.IntentsOfService(c.service))) > 0
 	uses := []hostUse{{host: host, ruleNamespace: ruleNamespace(host), hasOwnRoutes: hasRules && host != r.OwnHost && !from.isGateway}}
 	for _, route := range routes {
 		for _, share := range route.Shares {
@@ -183,7 +183,7 @@ func (c *serviceCalls) addRawRoutes(way *response.Way, r *plan.CallerRoutes, fro
 // recognized by its addresses, if the service accepts calls without an identity.
 func (c *serviceCalls) wayFromAddresses(client *intent.Object, port intent.ServicePort) response.Way {
 	spec := client.Spec.(*intent.ClientSpec)
-	if len(spec.CIDRs) == 0 || len(spec.Namespaces) > 0 || len(c.servers) == 0 || c.inbound.Spec.(*intent.InboundSpec).TLSMode() == intent.TLSMutual {
+	if len(spec.CIDRs) == 0 || len(spec.Namespaces) > 0 || len(c.servers) == 0 || c.service.Spec.(*intent.ServiceSpec).TLSMode() == intent.TLSMutual {
 		return response.Way{Problems: []string{"the calling app runs on no cluster"}}
 	}
 	return c.plaintextWay(c.servers[0], port, client.Path)
@@ -204,21 +204,21 @@ func (c *serviceCalls) addOthers(ports []intent.ServicePort) {
 	}
 	node := c.otherNode(response.NodeAnyApp, "any app")
 	for _, cluster := range servers {
-		if c.work > maxWork || !c.canSee(cluster, c.inbound.Path) {
+		if c.work > maxWork || !c.canSee(cluster, c.service.Path) {
 			continue
 		}
 		r := c.from(cluster)
 		for _, port := range ports {
 			routes := r.OfOthers(port)
-			way := c.newWay(r, routes, port, cluster, caller{}.identityOn(c.set, cluster), plan.Caller{})
+			way := c.newWay(r, routes, port, cluster, caller{}.identityOn(c.state, cluster), plan.Caller{})
 			if mayBePossible(&way) {
 				c.addRawRoutes(&way, r, pods{cluster: cluster}, r.OwnHost, routes)
 			}
 			key := callKey{from: node, to: c.to, host: r.OwnHost, port: port.Port}
-			c.add(key, c.inbound.Path, port.Protocol, cluster, way)
+			c.add(key, c.service.Path, port.Protocol, cluster, way)
 			if r.Service.HasSidecar() {
 				key.from = c.otherNode(response.NodePlaintext, "callers without a sidecar")
-				c.add(key, c.inbound.Path, port.Protocol, cluster, c.plaintextWay(cluster, port, ""))
+				c.add(key, c.service.Path, port.Protocol, cluster, c.plaintextWay(cluster, port, ""))
 			}
 		}
 	}
@@ -231,17 +231,17 @@ func (c *serviceCalls) addOthers(ports []intent.ServicePort) {
 func (c *serviceCalls) addNeighbors(node string, ports []intent.ServicePort) {
 	var clients []plan.Client
 	var whole []string
-	isMutual := c.inbound.Spec.(*intent.InboundSpec).TLSMode() == intent.TLSMutual
-	for o := range c.set.List(intent.KindClient, c.inbound.Path) {
-		if client := plan.NewClient(c.set, o); client.ServiceAccount == "" {
+	isMutual := c.service.Spec.(*intent.ServiceSpec).TLSMode() == intent.TLSMutual
+	for o := range c.state.List(intent.KindClient, c.service.Path) {
+		if client := plan.NewClient(c.state, o); client.ServiceAccount == "" {
 			whole = append(whole, client.Namespaces...)
 		} else {
 			clients = append(clients, client)
 		}
 	}
 	for _, client := range clients {
-		for _, cluster := range c.among(c.set.ClientClusters(c.set.Get(client.Path))) {
-			if contains(c.servers, cluster) && isMutual || c.work > maxWork || !c.canSee(cluster, c.inbound.Path, client.Path) {
+		for _, cluster := range c.among(c.state.ClientClusters(c.state.Get(client.Path))) {
+			if contains(c.servers, cluster) && isMutual || c.work > maxWork || !c.canSee(cluster, c.service.Path, client.Path) {
 				continue
 			}
 			for _, namespace := range client.Namespaces {
@@ -259,9 +259,9 @@ func (c *serviceCalls) mayAdmitNeighbors() bool {
 		return len(c.servers) > 0 && c.mayAdmitOthers(c.servers[0])
 	}
 	var reached clusterLists
-	for client := range c.set.List(intent.KindClient, c.inbound.Path) {
-		for _, cluster := range c.among(c.set.ClientClusters(client)) {
-			reached.add(c.reach.ServersFor(cluster))
+	for client := range c.state.List(intent.KindClient, c.service.Path) {
+		for _, cluster := range c.among(c.state.ClientClusters(client)) {
+			reached.add(c.visibility.ServersFor(cluster))
 		}
 	}
 	return slices.ContainsFunc(c.divide(reached.union()), func(kind []intent.Path) bool { return c.mayAdmitOthers(kind[0]) })
@@ -270,29 +270,29 @@ func (c *serviceCalls) mayAdmitNeighbors() bool {
 // mayAdmitOthers reports whether the pods on a cluster may accept calls of others than the declared clients.
 // It saves the evaluation for most services.
 func (c *serviceCalls) mayAdmitOthers(cluster intent.Path) bool {
-	if !intent.RestrictsCallers(c.inbound) {
+	if !intent.RestrictsCallers(c.service) {
 		return true
 	}
-	if !c.inbound.Spec.(*intent.InboundSpec).HasSidecar() {
+	if !c.service.Spec.(*intent.ServiceSpec).HasSidecar() {
 		return false
 	}
-	for client := range c.set.List(intent.KindClient, c.inbound.Path) {
+	for client := range c.state.List(intent.KindClient, c.service.Path) {
 		if len(client.Spec.(*intent.ClientSpec).CIDRs) > 0 {
 			return true
 		}
 	}
-	return len(c.rawObjectsOf(c.podsOf(c.inbound, cluster), slices.Concat(policyTypes, proxyTypes)...)) > 0
+	return len(c.rawObjectsOf(c.podsOf(c.service, cluster), slices.Concat(policyTypes, proxyTypes)...)) > 0
 }
 
 // addIngress adds the calls that arrive at ingress gateways.
 func (c *serviceCalls) addIngress() {
 	for _, cluster := range c.among(c.servers) {
-		if c.work > maxWork || !c.canSee(cluster, c.inbound.Path) {
+		if c.work > maxWork || !c.canSee(cluster, c.service.Path) {
 			continue
 		}
 		r := c.from(cluster)
 		for _, in := range r.Ingresses() {
-			id := identity{trustDomain: clusterSpec(c.set, cluster).TrustDomain, namespace: in.Gateway.Namespace}
+			id := identity{trustDomain: clusterSpec(c.state, cluster).TrustDomain, namespace: in.Gateway.Namespace}
 			routes := r.OfIngress(in.Service)
 			way := c.newWay(r, routes, in.Service, cluster, id, plan.Caller{})
 			way.Gateways = []string{string(intent.Ingress)}
@@ -302,8 +302,8 @@ func (c *serviceCalls) addIngress() {
 				addUnevaluated(&way, c.unevaluatedAtGateway(cluster, in.Gateway)...)
 			}
 			from := c.otherNode(response.NodeOutside, "outside the mesh")
-			key := callKey{from: from, to: c.to, host: in.Host, port: in.Port, paths: c.inbound.Spec.(*intent.InboundSpec).PathPrefix()}
-			c.add(key, c.inbound.Path, in.Service.Protocol, cluster, way)
+			key := callKey{from: from, to: c.to, host: in.Host, port: in.Port, paths: c.service.Spec.(*intent.ServiceSpec).PathPrefix()}
+			c.add(key, c.service.Path, in.Service.Protocol, cluster, way)
 		}
 	}
 }
@@ -325,22 +325,22 @@ func (c *serviceCalls) newWay(r *plan.CallerRoutes, routes []plan.CallRoute, por
 		}
 		for _, share := range route.Shares {
 			to := response.Share{Weight: share.Weight, Version: share.Version, TLS: share.TLSMode, Refused: true}
-			isJudged := map[intent.Path]bool{}
+			isEvaluated := map[intent.Path]bool{}
 			for _, together := range share.Clusters {
 				names := make([]string, len(together))
 				for i, server := range together {
 					names[i], leaves = server.ClusterName(), leaves || server != cluster
-					server = c.judgeOf(cluster, server)
+					server = c.representativeOf(cluster, server)
 					if answers[server] == nil {
 						answers[server] = &answer{}
 					}
-					if !isJudged[server] {
+					if !isEvaluated[server] {
 						v := c.verdictAt(r, server, port, id.over(share.TLSMode), from)
 						if share.TLSMode == intent.TLSSimple && port.Protocol.IsHTTP() && c.hasSidecarOn(r, server) {
 							v = verdict{problem: "the service's sidecar refuses TLS for the app on an HTTP port", notEvaluated: v.notEvaluated}
 						}
 						answers[server].add(&way, v)
-						isJudged[server], to.Refused = true, to.Refused && !allowsAny(&v.Access)
+						isEvaluated[server], to.Refused = true, to.Refused && !allowsAny(&v.Access)
 					}
 					answers[server].clusters = append(answers[server].clusters, names[i])
 				}
@@ -369,11 +369,11 @@ func (c *serviceCalls) newWay(r *plan.CallerRoutes, routes []plan.CallRoute, por
 
 // hasSidecarOn reports whether the pods of the service on a cluster may have sidecars.
 func (c *serviceCalls) hasSidecarOn(r *plan.CallerRoutes, server intent.Path) bool {
-	return r.Service.HasSidecar() && plan.ServedPlane(c.set, c.inbound, c.set.Get(server)).HasSidecars()
+	return r.Service.HasSidecar() && plan.ServedPlane(c.state, c.service, c.state.Get(server)).HasSidecars()
 }
 
-// judgeOf returns the cluster whose policies are evaluated for calls from one cluster to a server.
-func (c *serviceCalls) judgeOf(caller, server intent.Path) intent.Path {
+// representativeOf returns the cluster whose policies are evaluated for calls from one cluster to a server.
+func (c *serviceCalls) representativeOf(caller, server intent.Path) intent.Path {
 	if len(c.servers) < c.minKind {
 		return server
 	}
@@ -392,14 +392,14 @@ func firstProblems(all []string) []string {
 // unevaluatedAtEastWestGateway returns the raw objects that may change how a cluster's gateway passes
 // connections to the service. Istio applies no AuthorizationPolicy to these.
 func (c *serviceCalls) unevaluatedAtEastWestGateway(cluster intent.Path) []response.Unevaluated {
-	g := clusterSpec(c.set, cluster).Gateway(intent.EastWest)
+	g := clusterSpec(c.state, cluster).Gateway(intent.EastWest)
 	if g == nil {
 		return nil
 	}
 	p := gatewayPods(cluster, g)
-	return append(c.unevaluatedAtProxy(p, true), c.unevaluatedForHost(p, hostUse{host: c.set.Host(c.inbound), ruleNamespace: g.Namespace, isDestination: true})...)
+	return append(c.unevaluatedAtProxy(p, true), c.unevaluatedForHost(p, hostUse{host: c.state.Host(c.service), ruleNamespace: g.Namespace, isDestination: true})...)
 }
 
-func clusterSpec(set *state.Set, cluster intent.Path) *intent.ClusterSpec {
-	return set.Get(cluster).Spec.(*intent.ClusterSpec)
+func clusterSpec(st *state.State, cluster intent.Path) *intent.ClusterSpec {
+	return st.Get(cluster).Spec.(*intent.ClusterSpec)
 }

@@ -18,7 +18,7 @@ import (
 // A Question describes a call as a user does.
 type Question struct {
 	Client       string      // an app or a client of the service, perhaps after a group and a slash; or [response.AnyClient]
-	Service      intent.Path // an inbound or outbound intent, which may have been deleted; or "" with a Host
+	Service      intent.Path // a service or outbound intent, which may have been deleted; or "" with a Host
 	Host         string
 	Cluster      intent.Path // of the client; "" if it runs on only one
 	Port         int         // 0 for the service's main port
@@ -27,8 +27,8 @@ type Question struct {
 
 // A subject is the call that a question means.
 type subject struct {
-	known   *state.Set     // the latest Set that has the service
-	service *intent.Object // the inbound with the port, or an outbound; nil for an undeclared host
+	known   *state.State   // the latest State that has the service
+	service *intent.Object // the service with the port, or an external service; nil for an undeclared host
 	host    string
 	port    intent.ServicePort
 	app     workload
@@ -37,7 +37,7 @@ type subject struct {
 }
 
 func (s *subject) isExternal() bool {
-	return s.service == nil || s.service.Kind() == intent.KindOutbound
+	return s.service == nil || s.service.Kind() == intent.KindExternalService
 }
 
 func (s *subject) servicePath() intent.Path {
@@ -80,18 +80,18 @@ func (w *workload) isAppOf(client *intent.Object) bool {
 	return client.Spec.(*intent.ClientSpec).App == w.name && intent.ClientGroup(client) == w.group
 }
 
-// clientsOfService returns the clients of all inbounds that describe a service.
-func clientsOfService(set *state.Set, inbound *intent.Object) (out []*intent.Object) {
-	for _, part := range set.InboundsOfService(inbound) {
-		out = slices.AppendSeq(out, set.List(intent.KindClient, part.Path))
+// clientsOfService returns the clients of all service intents that describe a service.
+func clientsOfService(st *state.State, service *intent.Object) (out []*intent.Object) {
+	for _, part := range st.IntentsOfService(service) {
+		out = slices.AppendSeq(out, st.List(intent.KindClient, part.Path))
 	}
 	return out
 }
 
-// clientIn returns the client that declares the app as a caller of an inbound, or nil.
-func (w *workload) clientIn(set *state.Set, inbound *intent.Object) (found *intent.Object) {
-	for client := range set.List(intent.KindClient, inbound.Path) {
-		isInNamespace := w.namespace == "" || slices.Contains(set.ClientNamespaces(client), w.namespace)
+// clientIn returns the client that declares the app as a caller of a service, or nil.
+func (w *workload) clientIn(st *state.State, service *intent.Object) (found *intent.Object) {
+	for client := range st.List(intent.KindClient, service.Path) {
+		isInNamespace := w.namespace == "" || slices.Contains(st.ClientNamespaces(client), w.namespace)
 		if w.isAppOf(client) && isInNamespace && (found == nil || client.Path == w.client) {
 			found = client
 		}
@@ -100,17 +100,17 @@ func (w *workload) clientIn(set *state.Set, inbound *intent.Object) (found *inte
 }
 
 // findService returns a subject with the service, host and port of a question.
-func (in *inquiry) findService(q *Question) (*subject, error) {
-	s := &subject{known: in.surveyOf(in.latest).set, host: q.Host, request: newRequest(q.Method, q.Path)}
+func (in *callQuery) findService(q *Question) (*subject, error) {
+	s := &subject{known: in.graphBuilderOf(in.latest).state, host: q.Host, request: newRequest(q.Method, q.Path)}
 	if q.Service == "" {
-		for o := range s.known.List(intent.KindInbound, "") {
+		for o := range s.known.List(intent.KindService, "") {
 			if s.known.Host(o) == q.Host && in.canRead(o.Path) {
 				s.service = o
 				break
 			}
 		}
 	} else if in.canRead(q.Service) {
-		s.known = in.lastSetWith(q.Service)
+		s.known = in.lastStateWith(q.Service)
 		s.service = s.known.Get(q.Service)
 	}
 	switch {
@@ -120,14 +120,14 @@ func (in *inquiry) findService(q *Question) (*subject, error) {
 		s.port.Port = q.Port
 		return s, nil
 	case s.isExternal():
-		spec := s.service.Spec.(*intent.OutboundSpec)
+		spec := s.service.Spec.(*intent.ExternalServiceSpec)
 		s.host, s.port = spec.ExternalServiceName, intent.ServicePort{Port: cmp.Or(q.Port, spec.Port), Protocol: spec.Protocol}
 		return s, nil
 	}
 	s.host = s.known.Host(s.service)
-	number, others := cmp.Or(q.Port, s.service.Spec.(*intent.InboundSpec).Port), []string(nil)
-	for _, part := range append([]*intent.Object{s.service}, s.known.InboundsOfService(s.service)...) {
-		for _, port := range part.Spec.(*intent.InboundSpec).AllPorts() {
+	number, others := cmp.Or(q.Port, s.service.Spec.(*intent.ServiceSpec).Port), []string(nil)
+	for _, part := range append([]*intent.Object{s.service}, s.known.IntentsOfService(s.service)...) {
+		for _, port := range part.Spec.(*intent.ServiceSpec).AllPorts() {
 			if port.Port == number {
 				s.service, s.port = part, port
 				return s, nil
@@ -140,19 +140,19 @@ func (in *inquiry) findService(q *Question) (*subject, error) {
 	return nil, intent.Errorf(intent.NotFound, "%s has no port %d: give %s", document.Name(s.service.Path), number, joinOr(others))
 }
 
-// lastSetWith returns the latest Set that has an object. Clusters that are behind may still have a deleted one.
-func (in *inquiry) lastSetWith(p intent.Path) *state.Set {
+// lastStateWith returns the latest State that has an object. Clusters that are behind may still have a deleted one.
+func (in *callQuery) lastStateWith(p intent.Path) *state.State {
 	if in.latest.Get(p) != nil {
-		return in.surveyOf(in.latest).set
+		return in.graphBuilderOf(in.latest).state
 	}
-	if e := in.Set.LastDeletion(p); e != nil && in.Set.Get(p) == nil {
-		return in.surveyOf(in.setAt(e.Revision - 1)).set
+	if e := in.State.LastDeletion(p); e != nil && in.State.Get(p) == nil {
+		return in.graphBuilderOf(in.setAt(e.Revision - 1)).state
 	}
-	return in.Set
+	return in.State
 }
 
 // newSubject returns the call that a question means.
-func (in *inquiry) newSubject(q *Question) (*subject, error) {
+func (in *callQuery) newSubject(q *Question) (*subject, error) {
 	s, err := in.findService(q)
 	if err != nil {
 		return nil, err
@@ -172,7 +172,7 @@ func (in *inquiry) newSubject(q *Question) (*subject, error) {
 	}
 	in.describeApp(s)
 	if s.isExternal() {
-		in.findOutbound(s)
+		in.findExternalService(s)
 	}
 	if labels := strings.Split(s.host, "."); s.service == nil && len(labels) > 2 && labels[2] == "svc" {
 		return nil, intent.Errorf(intent.Malformed, "%s is a name of Kubernetes, and no external host: give the name of the service", s.host)
@@ -185,7 +185,7 @@ func (in *inquiry) newSubject(q *Question) (*subject, error) {
 
 // findApp returns the app with a name: a client of the service, or else an app of the service's group, or
 // else one of any group. An app that no group places belongs to the named group, or to the service's.
-func (in *inquiry) findApp(s *subject, word string) (workload, error) {
+func (in *callQuery) findApp(s *subject, word string) (workload, error) {
 	spelling, name := "", word
 	if i := strings.LastIndexByte(word, '/'); i >= 0 {
 		spelling, name = word[:i], word[i+1:]
@@ -271,13 +271,13 @@ func clusterNames(clusters []intent.Path) (names []string) {
 }
 
 // quarantinedOf returns the clusters that a choice would include if they were not quarantined.
-func quarantinedOf(set *state.Set, choice intent.ClusterChoice) (out []intent.Path) {
-	for record := range set.List(intent.KindCluster, "") {
+func quarantinedOf(st *state.State, selector intent.ClusterSelector) (out []intent.Path) {
+	for record := range st.List(intent.KindCluster, "") {
 		if !record.IsQuarantined() {
 			continue
 		}
 		released := intent.Object{Path: record.Path, Metadata: intent.Metadata{Labels: record.Metadata.Labels}}
-		if choice.Includes(&released) {
+		if selector.Includes(&released) {
 			out = append(out, record.Path)
 		}
 	}
@@ -286,22 +286,22 @@ func quarantinedOf(set *state.Set, choice intent.ClusterChoice) (out []intent.Pa
 
 // describeApp fills in the namespace, service account and label of the app's pods. These are facts that any
 // intent may state: first a client of the service, even a revoked one that its cluster still has.
-func (in *inquiry) describeApp(s *subject) {
+func (in *callQuery) describeApp(s *subject) {
 	w := &s.app
 	if w.name == "" {
 		return
 	}
-	learn := func(set *state.Set, client *intent.Object) {
-		c := plan.NewClient(set, client)
-		if w.namespace == "" && len(c.Namespaces) > 0 && !slices.Contains(c.Namespaces, set.Namespace(w.group)) {
+	learn := func(st *state.State, client *intent.Object) {
+		c := plan.NewClient(st, client)
+		if w.namespace == "" && len(c.Namespaces) > 0 && !slices.Contains(c.Namespaces, st.Namespace(w.group)) {
 			w.namespace = c.Namespaces[0]
 		}
-		w.namespace, w.account, w.appLabel = cmp.Or(w.namespace, set.Namespace(w.group)), cmp.Or(w.account, c.ServiceAccount), cmp.Or(w.appLabel, c.Spec.AppLabel)
+		w.namespace, w.account, w.appLabel = cmp.Or(w.namespace, st.Namespace(w.group)), cmp.Or(w.account, c.ServiceAccount), cmp.Or(w.appLabel, c.Spec.AppLabel)
 	}
-	for _, set := range []*state.Set{s.known, in.confirmedSet(s.cluster)} {
+	for _, st := range []*state.State{s.known, in.confirmedState(s.cluster)} {
 		if !s.isExternal() {
-			if client := w.clientIn(set, s.service); client != nil {
-				learn(set, client)
+			if client := w.clientIn(st, s.service); client != nil {
+				learn(st, client)
 			}
 		}
 	}
@@ -319,8 +319,8 @@ func (in *inquiry) describeApp(s *subject) {
 			learn(s.known, client)
 		}
 	}
-	for inbound := range s.known.List(intent.KindInbound, w.group) {
-		if spec := inbound.Spec.(*intent.InboundSpec); spec.App == w.name {
+	for service := range s.known.List(intent.KindService, w.group) {
+		if spec := service.Spec.(*intent.ServiceSpec); spec.App == w.name {
 			w.appLabel = cmp.Or(w.appLabel, spec.AppLabel)
 		}
 	}

@@ -16,13 +16,13 @@ import (
 
 // suggest adds a document to an explanation if the latest intents lack an object that would allow the call. The
 // document has only new objects, so it replaces none. It is tried on a copy of the store.
-func (in *inquiry) suggest(ctx context.Context, e *response.Explanation, intended *trial) error {
+func (in *callQuery) suggest(ctx context.Context, e *response.Explanation, intended *trace) error {
 	objects := intended.missingObjects()
 	next, changes := in.createInCopy(objects)
 	if next == nil {
 		return nil
 	}
-	after := (&trial{inquiry: in, subject: intended.subject, assumed: withRollouts(next), skipsFacts: true}).run().result
+	after := (&trace{callQuery: in, subject: intended.subject, assumed: withRollouts(next), skipsFacts: true}).run().result
 	noun := document.NounOf(objects[0].Kind()).Singular
 	if after.Verdict == response.VerdictRefused {
 		e.Notes = append(e.Notes, strings.TrimSpace("A new "+noun+" would not be enough: "+after.Message+". "+after.Fix))
@@ -53,9 +53,9 @@ func (in *inquiry) suggest(ctx context.Context, e *response.Explanation, intende
 	return err
 }
 
-// createInCopy returns the current Set with some new objects. It is nil if there are none, if the store would refuse
+// createInCopy returns the current State with some new objects. It is nil if there are none, if the store would refuse
 // them, or if they would interfere with a rollout.
-func (in *inquiry) createInCopy(objects []*intent.Object) (*state.Set, []state.Change) {
+func (in *callQuery) createInCopy(objects []*intent.Object) (*state.State, []state.Change) {
 	var ops []intent.Op
 	for _, o := range objects {
 		if o.Normalize(); o.Validate() != nil {
@@ -63,14 +63,14 @@ func (in *inquiry) createInCopy(objects []*intent.Object) (*state.Set, []state.C
 		}
 		ops = append(ops, intent.Op{Method: intent.Create, Path: o.Path, Object: o})
 	}
-	if len(ops) == 0 || len(rules.Overlaps(in.Set, ops)) > 0 {
+	if len(ops) == 0 || len(rules.Overlaps(in.State, ops)) > 0 {
 		return nil, nil
 	}
-	// The store's refusal of a host would tell a tenant that another project has it.
-	if ops[len(ops)-1].Path.Kind() == intent.KindOutbound && !in.CanSee("", unreadable) && grant.CheckOperations(in.Set, ops) != nil {
+	// The store's rejection of a host would tell a tenant that another project has it.
+	if ops[len(ops)-1].Path.Kind() == intent.KindExternalService && !in.CanSee("", unreadable) && grant.CheckOperations(in.State, ops) != nil {
 		return nil, nil
 	}
-	next, result, err := rules.Apply(in.Set, rules.Command{Kind: rules.Transact, Ops: ops})
+	next, result, err := rules.Apply(in.State, rules.Command{Kind: rules.Transact, Ops: ops})
 	if err != nil {
 		return nil, nil
 	}
@@ -79,8 +79,8 @@ func (in *inquiry) createInCopy(objects []*intent.Object) (*state.Set, []state.C
 
 // findLostCall describes a call that some changes would end, or returns "". Even a new client can do that, if it
 // brings a second service of one name to a cluster.
-func (in *inquiry) findLostCall(ctx context.Context, next *state.Set, changes []state.Change) string {
-	effects, err := Compare(ctx, in.Set, next, changes, in.CanSee)
+func (in *callQuery) findLostCall(ctx context.Context, next *state.State, changes []state.Change) string {
+	effects, err := Compare(ctx, in.State, next, changes, in.CanSee)
 	if err != nil {
 		return "it concerns too many other calls to check them"
 	}
@@ -90,9 +90,9 @@ func (in *inquiry) findLostCall(ctx context.Context, next *state.Set, changes []
 	return ""
 }
 
-// missingObjects returns the new objects that may allow the call of a trial, parents first.
-func (t *trial) missingObjects() []*intent.Object {
-	set, cause := t.known, t.result.Cause
+// missingObjects returns the new objects that may allow the call of a trace, parents first.
+func (t *trace) missingObjects() []*intent.Object {
+	st, cause := t.known, t.result.Cause
 	if t.app.name == "" || t.result.Verdict == response.VerdictAllowed || !t.canRead(t.app.group) && t.isExternal() {
 		return nil
 	}
@@ -100,9 +100,9 @@ func (t *trial) missingObjects() []*intent.Object {
 		if cause != response.CauseUndeclaredHost && cause != response.CauseNotAClient {
 			return nil
 		}
-		return t.newOutbound()
+		return t.newExternalService()
 	}
-	spec, client := t.service.Spec.(*intent.InboundSpec), t.app.clientIn(set, t.service)
+	spec, client := t.service.Spec.(*intent.ServiceSpec), t.app.clientIn(st, t.service)
 	q := t.request.normalized(clusterSpec(t.latest, t.cluster))
 	if t.unlisted != nil {
 		q = *t.unlisted
@@ -118,16 +118,16 @@ func (t *trial) missingObjects() []*intent.Object {
 	switch {
 	case strings.ContainsAny(q.path, "*{}"): // an access point would take it for a pattern
 		return nil
-	case client != nil && cause == response.CauseNoAccessPoint && set.RestrictsClient(client):
-		return []*intent.Object{newObject(set, client.Path+"/access-points", pointName, point)}
+	case client != nil && cause == response.CauseNoAccessPoint && st.RestrictsClient(client):
+		return []*intent.Object{newObject(st, client.Path+"/access-points", pointName, point)}
 	case client != nil || !slices.Contains([]response.Cause{response.CauseNotAClient, response.CauseSidecarScope, response.CauseCondition, response.CauseTLSMode}, cause):
 		return nil
 	}
 	declared := t.newClient()
-	objects := []*intent.Object{newObject(set, t.service.Path+"/clients", t.app.name, declared)}
+	objects := []*intent.Object{newObject(st, t.service.Path+"/clients", t.app.name, declared)}
 	if isLimited && spec.Authorization != intent.AuthorizeOpen {
 		declared.Access = intent.AccessListed
-		objects = append(objects, newObject(set, objects[0].Path+"/access-points", pointName, point))
+		objects = append(objects, newObject(st, objects[0].Path+"/access-points", pointName, point))
 	}
 	return objects
 }
@@ -145,16 +145,16 @@ func (s *subject) newClient() *intent.ClientSpec {
 	return spec
 }
 
-// newOutbound gives the app the called host, with the settings that other apps of its namespace have for it, or else
+// newExternalService gives the app the called host, with the settings that other apps of its namespace have for it, or else
 // those of the external service in the question: the call must not evade its gateway or its TLS. It never copies credentials.
-func (t *trial) newOutbound() []*intent.Object {
-	spec := intent.OutboundSpec{ExternalServiceName: t.host, Port: t.port.Port, Protocol: t.port.Protocol}
-	others := t.outboundsIn(t.known)
-	if t.service != nil && t.service.Spec.(*intent.OutboundSpec).Port == t.port.Port {
+func (t *trace) newExternalService() []*intent.Object {
+	spec := intent.ExternalServiceSpec{ExternalServiceName: t.host, Port: t.port.Port, Protocol: t.port.Protocol}
+	others := t.externalServicesIn(t.known)
+	if t.service != nil && t.service.Spec.(*intent.ExternalServiceSpec).Port == t.port.Port {
 		others = append(others, t.service)
 	}
 	if len(others) > 0 {
-		if spec = *others[0].Spec.(*intent.OutboundSpec); spec.HasCredentials() || !t.canRead(others[0].Path) {
+		if spec = *others[0].Spec.(*intent.ExternalServiceSpec); spec.HasCredentials() || !t.canRead(others[0].Path) {
 			return nil
 		}
 		if spec.AppLabel != "" {
@@ -173,10 +173,10 @@ func (t *trial) newOutbound() []*intent.Object {
 	return append(objects, newObject(t.known, trafficGroup+"/outbound-intents", strings.TrimPrefix(spec.ExternalServiceName, "*."), &spec))
 }
 
-// newObject returns an object of a collection. Its name gets a number if a Set has it already.
-func newObject(set *state.Set, collection intent.Path, name string, spec intent.Spec) *intent.Object {
+// newObject returns an object of a collection. Its name gets a number if a State has it already.
+func newObject(st *state.State, collection intent.Path, name string, spec intent.Spec) *intent.Object {
 	p := collection + "/" + intent.Path(name)
-	for n := 2; set.Get(p) != nil; n++ {
+	for n := 2; st.Get(p) != nil; n++ {
 		p = collection + "/" + intent.Path(name+"-"+strconv.Itoa(n))
 	}
 	return &intent.Object{Path: p, Metadata: intent.Metadata{Name: p.Name()}, Spec: spec}

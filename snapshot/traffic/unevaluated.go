@@ -36,7 +36,7 @@ func addUnevaluated(w *response.Way, all ...response.Unevaluated) {
 
 // unevaluatedAtProxy returns the raw objects that change the proxies of some pods in unknown ways. A
 // Sidecar counts for calls to the pods only if it has ingress listeners, and never for a gateway.
-func (s *survey) unevaluatedAtProxy(p pods, isCalled bool) (out []response.Unevaluated) {
+func (s *graphBuilder) unevaluatedAtProxy(p pods, isCalled bool) (out []response.Unevaluated) {
 	for _, o := range s.rawObjectsOf(p, proxyTypes...) {
 		if sidecar, ok := o.Spec.(*networking.Sidecar); !ok || !p.isGateway && (!isCalled || len(sidecar.Ingress) > 0) {
 			out = append(out, o.unevaluated("changes a proxy that the calls pass"))
@@ -46,7 +46,7 @@ func (s *survey) unevaluatedAtProxy(p pods, isCalled bool) (out []response.Uneva
 }
 
 // unevaluatedAtGateway returns the raw objects that may judge or change calls at an ingress or egress gateway.
-func (s *survey) unevaluatedAtGateway(cluster intent.Path, g *intent.Gateway) []response.Unevaluated {
+func (s *graphBuilder) unevaluatedAtGateway(cluster intent.Path, g *intent.Gateway) []response.Unevaluated {
 	p := gatewayPods(cluster, g)
 	out := s.unevaluatedAtProxy(p, true)
 	for _, o := range s.rawObjectsOf(p, resource.AuthorizationPolicy) {
@@ -70,8 +70,8 @@ type hostUse struct {
 }
 
 // unevaluatedForHost returns the raw objects that take part when some pods call a host.
-func (s *survey) unevaluatedForHost(from pods, use hostUse) (out []response.Unevaluated) {
-	for _, o := range s.rawObjects(from.cluster, s.set.ResourcesNaming(use.host)) {
+func (s *graphBuilder) unevaluatedForHost(from pods, use hostUse) (out []response.Unevaluated) {
+	for _, o := range s.rawObjects(from.cluster, s.state.ResourcesNaming(use.host)) {
 		isOwn := from.namespace == "" || o.Namespace == from.namespace
 		isVisible := func(exportTo []string) bool {
 			namespaces := resource.VisibleNamespaces(o.Namespace, exportTo)
@@ -79,7 +79,7 @@ func (s *survey) unevaluatedForHost(from pods, use hostUse) (out []response.Unev
 		}
 		switch spec := o.Spec.(type) {
 		case *networking.DestinationRule:
-			isSelected, _ := from.isSelectedBy(o, clusterSpec(s.set, from.cluster))
+			isSelected, _ := from.isSelectedBy(o, clusterSpec(s.state, from.cluster))
 			competes := o.Namespace == use.ruleNamespace
 			if isSelected && isVisible(spec.ExportTo) && (competes && spec.Host == use.host || isOwn && !competes && matchesHost(use.host, spec.Host)) {
 				out = append(out, o.unevaluated("may replace the generated rule for "+use.host))
@@ -110,7 +110,7 @@ func matchesHost(host string, names ...string) bool {
 
 // unevaluatedGatewayRoutes returns the raw routes of the Gateway API that are attached to a Service and
 // apply to calls from some pods.
-func (s *survey) unevaluatedGatewayRoutes(from pods, namespace, service string) (out []response.Unevaluated) {
+func (s *graphBuilder) unevaluatedGatewayRoutes(from pods, namespace, service string) (out []response.Unevaluated) {
 	for _, o := range s.rawObjectsIn(from.cluster, []string{from.namespace, namespace}, gatewayRouteTypes...) {
 		for _, parent := range o.Spec.(*structpb.Struct).GetFields()["spec"].GetStructValue().GetFields()["parentRefs"].GetListValue().GetValues() {
 			if ref := parent.GetStructValue().GetFields(); ref["kind"].GetStringValue() == "Service" && ref["name"].GetStringValue() == service {

@@ -105,7 +105,7 @@ func (c *chainHub) measureChanges() {
 	accessPoint := func(n int) intent.Op {
 		spec := fleettest.AccessPointSpec("GET")
 		spec.URL = []string{fmt.Sprint("/items/", n)}
-		return fleettest.PutOp(c, fleettest.ChainInbound("local-0")+"/clients/local-1/access-points/read", spec)
+		return fleettest.PutOp(c, fleettest.ChainService("local-0")+"/clients/local-1/access-points/read", spec)
 	}
 	ops := c.chain.Ops(c)
 	group := ops[slices.IndexFunc(ops, func(op intent.Op) bool { return op.Path == fleettest.ChainGroup })]
@@ -126,7 +126,7 @@ func (c *chainHub) measureReads() {
 	for _, page := range []struct{ name, path string }{
 		{"the graph", "/v2/traffic"},
 		{"the fleet's status", "/v2/status"},
-		{"an intent's status", string(fleettest.ChainInbound("local-0")) + "/status"},
+		{"an intent's status", string(fleettest.ChainService("local-0")) + "/status"},
 	} {
 		for range 3 {
 			c.measure(page.name+": CPU, ms", 1000, func() { c.send("GET", c.node.URL()+page.path, "") })

@@ -38,14 +38,14 @@ type hub struct {
 	row
 	node      *meshwright.Node
 	pprof     string
-	authority *accesstest.Authority // of its certificate
+	authority *accesstest.CA // of its certificate
 }
 
 // write is a PUT of a spec.
 type write struct{ path, spec string }
 
 func (r row) startNode(flags ...string) *hub {
-	h := &hub{row: r, pprof: process.FreeAddr(r), authority: accesstest.NewAuthority(r)}
+	h := &hub{row: r, pprof: process.FreeAddr(r), authority: accesstest.NewCA(r)}
 	cert, key := h.authority.ServerFiles("localhost")
 	h.node = meshwright.Start(r, append(flags, "--pprof-addr", h.pprof, "--xds-cert", cert, "--xds-key", key)...)
 	h.server = &server{pid: h.node.PID(), addr: h.node.XDSAddr(1), types: allTypes, put: h.putObjects, hub: h}
@@ -113,10 +113,10 @@ func (h *hub) addOwnRoutes(shops int) {
 
 // service returns the writes of an inbound intent and its client.
 func service(intents string, i int) []write {
-	inbound := fmt.Sprintf("%s/inbound-intents/service-%d", intents, i)
+	svc := fmt.Sprintf("%s/inbound-intents/service-%d", intents, i)
 	return []write{
-		{inbound, fmt.Sprintf(`{"app":"server","appLabel":"app=service-%d","serviceName":"service-%[1]d","port":8080,"protocol":"HTTP"}`, i)},
-		{inbound + "/clients/till", `{"app":"till","appLabel":"app=till","serviceAccount":"till","namespaces":[],"cidrs":[]}`},
+		{svc, fmt.Sprintf(`{"app":"server","appLabel":"app=service-%d","serviceName":"service-%[1]d","port":8080,"protocol":"HTTP"}`, i)},
+		{svc + "/clients/till", `{"app":"till","appLabel":"app=till","serviceAccount":"till","namespaces":[],"cidrs":[]}`},
 	}
 }
 

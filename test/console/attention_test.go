@@ -48,7 +48,7 @@ func TestGenerationProblems(t *testing.T) {
 // TestUnverifiedEdge checks that an agent without an istiod needs attention, and that no page calls
 // its objects accepted.
 func TestUnverifiedEdge(t *testing.T) {
-	authority := accesstest.NewAuthority(t)
+	authority := accesstest.NewCA(t)
 	cert, key := authority.ServerFiles()
 	node := meshwright.Start(t, "--xds-cert", cert, "--xds-key", key)
 	node.Run(t, "", "apply", "-f", filepath.Join("..", "..", "deploy", "example", "fleet.yaml"))
@@ -72,7 +72,7 @@ func TestUnverifiedEdge(t *testing.T) {
 // TestMisconfiguredEdge checks that an edge needs attention if its istiod has the configuration, and
 // a setting that makes calls fail.
 func TestMisconfiguredEdge(t *testing.T) {
-	authority := accesstest.NewAuthority(t)
+	authority := accesstest.NewCA(t)
 	cert, key := authority.ServerFiles()
 	node := meshwright.Start(t, "--xds-cert", cert, "--xds-key", key)
 	node.Run(t, "", "apply", "-f", filepath.Join("..", "..", "deploy", "example", "fleet.yaml"))

@@ -12,7 +12,7 @@ import (
 // TestJoin adds a cluster, makes a shared token, and decides on two sites. Real agents use the
 // tokens that the page shows.
 func TestJoin(t *testing.T) {
-	cert, key := accesstest.NewAuthority(t).ServerFiles()
+	cert, key := accesstest.NewCA(t).ServerFiles()
 	node := meshwright.Start(t, "--xds-cert", cert, "--xds-key", key)
 	p := newPage(t, browser(t), 1400, 900)
 	launch := func(pattern, site string) *meshwright.Agent {

@@ -20,7 +20,7 @@ import (
 // startHub starts a node that serves agents, and returns the flags with which an agent reaches it.
 func startHub(t testing.TB) (node *meshwright.Node, agentFlags []string) {
 	t.Helper()
-	authority := accesstest.NewAuthority(t)
+	authority := accesstest.NewCA(t)
 	cert, key := authority.ServerFiles()
 	node = meshwright.Start(t, "--xds-cert", cert, "--xds-key", key)
 	return node, []string{"--hub", strings.Replace(node.TLSAddr(), "127.0.0.1", "localhost", 1)}

@@ -25,7 +25,7 @@ import (
 func TestFacts(t *testing.T) {
 	t.Parallel()
 	s := &site{Cluster: Start(t)}
-	root := testfile.Read(t, accesstest.NewAuthority(t).CAFile)
+	root := testfile.Read(t, accesstest.NewCA(t).CAFile)
 	block, _ := pem.Decode([]byte(root))
 	sum := sha256.Sum256(block.Bytes)
 	roots := []string{hex.EncodeToString(sum[:])}

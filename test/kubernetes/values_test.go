@@ -41,7 +41,7 @@ func TestPrepareCluster(t *testing.T) {
 	c.Kubectl(t, "", "delete", "customresourcedefinitions", "--selector", "release=istio")
 	c.Kubectl(t, "{apiVersion: v1, kind: Node, metadata: {name: node}}", "create", "-f", "-")
 	shell := node.NewSession(t, doctest.Config{Env: append(c.environment(), "ISTIO="+moduleDir(t, "istio.io/istio"))})
-	authority := accesstest.NewAuthority(t)
+	authority := accesstest.NewCA(t)
 	_, key := authority.ServerFiles()
 	certificate := testfile.Read(t, authority.CAFile)
 	testfile.Write(t, filepath.Join(shell.Dir, "ca.crt"), testfile.Read(t, key)+certificate)

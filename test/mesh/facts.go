@@ -20,7 +20,7 @@ func NewWithFacts(t testing.TB) *Mesh {
 	t.Helper()
 	skipIfShort(t)
 	m := newMesh(t, t.Cleanup)
-	cert, key := accesstest.NewAuthority(t).ServerFiles()
+	cert, key := accesstest.NewCA(t).ServerFiles()
 	m.hasFacts = true
 	m.Hub = meshwright.Start(m.asOwner(t), "--xds-tls-addr", m.HubIP+":15012", "--xds-cert", cert, "--xds-key", key)
 	return m

@@ -15,7 +15,7 @@ func NewReplicated(t testing.TB) *Mesh {
 	t.Helper()
 	skipIfShort(t)
 	m := newMesh(t, t.Cleanup)
-	authority := accesstest.NewAuthority(t)
+	authority := accesstest.NewCA(t)
 	cert, key := authority.ServerFiles()
 	var raftAddrs, tlsAddrs []string
 	for i := range 3 {

@@ -24,7 +24,7 @@ func TestAccessPoints(t *testing.T) {
 	orders, batch := b.Pod(t, mesh.PodConfig{App: "orders"}), a.Pod(t, mesh.PodConfig{App: "batch"})
 
 	m.Apply(t, groupDoc("", "catalog a", "orders b", "batch a")+
-		inboundDoc("catalog", "catalog", `port: 80, targetPort: 8080, protocol: HTTP, ports: [{port: 9000, targetPort: 19000, protocol: TCP},
+		serviceDoc("catalog", "catalog", `port: 80, targetPort: 8080, protocol: HTTP, ports: [{port: 9000, targetPort: 19000, protocol: TCP},
   {port: 9001, targetPort: 19001, protocol: TCP}, {port: 9002, targetPort: 9002, protocol: TLS}, {port: 9090, targetPort: 9090, protocol: GRPC}]`)+
 		clientDoc("catalog", "orders")+
 		accessPointDoc("catalog", "orders", "write", `action: ALLOW, url: ["/orders/*", "/carts/{*}/lines"], access: [POST]`)+
@@ -76,7 +76,7 @@ func TestAccessPoints(t *testing.T) {
 
 	// A client that loses its last ALLOW access point may call nothing, rather than everything.
 	for _, name := range []string{"write", "connect", "list", "beta", "own", "host"} {
-		m.Hub.Delete(t, mesh.Expand(t, inboundPath("catalog")+"/clients/orders/access-points/"+name))
+		m.Hub.Delete(t, mesh.Expand(t, servicePath("catalog")+"/clients/orders/access-points/"+name))
 	}
 	expectCases(t, byBothNames([]callCase{
 		{batch, "GET http" + host + "/anything", 200},
@@ -86,7 +86,7 @@ func TestAccessPoints(t *testing.T) {
 	}))
 
 	// Its document says so, and decides.
-	path := mesh.Expand(t, inboundPath("catalog")+"/clients/orders")
+	path := mesh.Expand(t, servicePath("catalog")+"/clients/orders")
 	var stored struct{ Spec struct{ Access string } }
 	if m.Hub.Get(t, path, &stored); stored.Spec.Access != "listed" {
 		t.Errorf("the client has the access %q, want listed", stored.Spec.Access)
@@ -113,7 +113,7 @@ func TestEndUsers(t *testing.T) {
 		t.Fatal(err)
 	}
 	m.Apply(t, groupDoc("", "catalog a", "frontend b")+
-		inboundDoc("catalog", "catalog", fmt.Sprintf(`port: 8080, targetPort: 8080, protocol: HTTP, ports: [{port: 9090, targetPort: 9090, protocol: TCP}], jwt: [
+		serviceDoc("catalog", "catalog", fmt.Sprintf(`port: 8080, targetPort: 8080, protocol: HTTP, ports: [{port: 9090, targetPort: 9090, protocol: TCP}], jwt: [
   {issuer: "https://login.example/", jwks: '{"keys": [%[1]s]}', audiences: [shop]}, {issuer: partner, jwks: '{"keys": [%[1]s]}', forwardOriginalToken: true}]`, publicKey))+
 		clientDoc("catalog", "frontend")+
 		accessPointDoc("catalog", "frontend", "items", `action: ALLOW, url: [/items], access: [GET]`)+

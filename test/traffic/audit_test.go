@@ -20,8 +20,8 @@ func TestAudit(t *testing.T) {
 	stock := a.Pod(t, mesh.PodConfig{App: "stock", Ports: []int{8080, 9090, 9091}})
 	web, batch := a.Pod(t, mesh.PodConfig{App: "web"}), a.Pod(t, mesh.PodConfig{App: "batch"})
 	plain := a.Pod(t, mesh.PodConfig{App: "plain", NoSidecar: true})
-	inbound := func(authorization string) string {
-		return inboundDoc("stock", "stock", "port: 8080, targetPort: 8080, protocol: HTTP, ports: [{port: 9090, targetPort: 9090, protocol: TCP}], openPorts: [9091], authorization: "+authorization)
+	service := func(authorization string) string {
+		return serviceDoc("stock", "stock", "port: 8080, targetPort: 8080, protocol: HTTP, ports: [{port: 9090, targetPort: 9090, protocol: TCP}], openPorts: [9091], authorization: "+authorization)
 	}
 	const host = " http://stock.${NS}.svc.cluster.local"
 	identity := func(app string) string { return mesh.Expand(t, "spiffe://cluster.local/ns/${NS}/sa/"+app) }
@@ -48,7 +48,7 @@ func TestAudit(t *testing.T) {
 	slices.Sort(want)
 	expectCases(t, audited)
 
-	m.Apply(t, groupDoc("", "stock a", "web a")+inbound("audit")+clientDoc("stock", "web")+
+	m.Apply(t, groupDoc("", "stock a", "web a")+service("audit")+clientDoc("stock", "web")+
 		accessPointDoc("stock", "web", "read", `action: ALLOW, url: ["/items/*"], access: [GET]`)+
 		accessPointDoc("stock", "web", "feed", `action: ALLOW, url: [], access: ["*"], ports: [9090]`)+
 		accessPointDoc("stock", "web", "secret", `action: DENY, url: [/items/secret], access: ["*"]`))
@@ -64,7 +64,7 @@ func TestAudit(t *testing.T) {
 		return nil
 	})
 
-	m.Apply(t, inbound("clients"))
+	m.Apply(t, service("clients"))
 	expectCases(t, enforced)
 }
 

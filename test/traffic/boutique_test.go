@@ -20,13 +20,13 @@ func TestBoutique(t *testing.T) {
 	t.Parallel()
 	m := mesh.Shared(t)
 	var placements []intent.Placement
-	services := map[string]intent.InboundSpec{} // by app
+	services := map[string]intent.ServiceSpec{} // by app
 	declared := map[[2]string][]string{}        // the allowed paths, by service and client
 	for document := range strings.SplitSeq(testfile.Read(t, "testdata/boutique-long.yaml"), "\n---\n") {
 		var d struct {
 			Anchor string
 			Spec   struct {
-				intent.InboundSpec
+				intent.ServiceSpec
 				Placements []intent.Placement
 				URL        []string
 			}
@@ -37,7 +37,7 @@ func TestBoutique(t *testing.T) {
 		placements = append(placements, d.Spec.Placements...)
 		if _, below, ok := strings.Cut(d.Anchor, "/inbound-intents/"); ok {
 			if names := strings.Split(below, "/"); len(names) == 1 {
-				services[d.Spec.App] = d.Spec.InboundSpec
+				services[d.Spec.App] = d.Spec.ServiceSpec
 			} else {
 				declared[[2]string{names[0], names[2]}] = d.Spec.URL // An access point follows its client.
 			}
@@ -79,7 +79,7 @@ func TestBoutique(t *testing.T) {
 		for _, from := range pods {
 			allowed, isClient := declared[[2]string{s.ServiceName, from.App}]
 			for _, path := range paths {
-				c := callCase{from, fmt.Sprintf("POST %s://%s${DOMAIN}:%d%s", scheme, s.ServiceName, s.Port, path), anyRefusal}
+				c := callCase{from, fmt.Sprintf("POST %s://%s${DOMAIN}:%d%s", scheme, s.ServiceName, s.Port, path), anyRejection}
 				if isClient {
 					if c.want = 403; allowed == nil || slices.Contains(allowed, path) {
 						c.want = 200

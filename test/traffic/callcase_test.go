@@ -24,8 +24,8 @@ type callCase struct {
 	want int
 }
 
-// anyRefusal matches each status but 200. It is for calls that no proxy has a route for.
-const anyRefusal = -1
+// anyRejection matches each status but 200. It is for calls that no proxy has a route for.
+const anyRejection = -1
 
 // makeCall makes a call that is written "METHOD URL", followed by a line for each header. The URL may have
 // ${NS}, and the schemes http, https, h2c and grpc.
@@ -50,7 +50,7 @@ func makeCall(t testing.TB, from *mesh.Pod, call string) mesh.Response {
 }
 
 // expectCases waits until all calls get their status together. The calls that must succeed are made
-// first, because a refusal means nothing before the proxies have their configuration.
+// first, because a rejection means nothing before the proxies have their configuration.
 func expectCases(t *testing.T, cases []callCase) {
 	t.Helper()
 	check := func(onlySuccesses bool) (err error) {
@@ -58,7 +58,7 @@ func expectCases(t *testing.T, cases []callCase) {
 			if onlySuccesses && c.want != http.StatusOK {
 				continue
 			}
-			if got := makeCall(t, c.from, c.call); got.Status != c.want && (c.want != anyRefusal || got.Status == http.StatusOK) {
+			if got := makeCall(t, c.from, c.call); got.Status != c.want && (c.want != anyRejection || got.Status == http.StatusOK) {
 				err = errors.Join(err, fmt.Errorf("%s: %.150q got %v, want %d", c.from.Name, c.call, got, c.want))
 			}
 		}
@@ -104,7 +104,7 @@ func servicePort(name string, port, targetPort int) mesh.Port {
 // serveAppTLS makes a pod's echo server accept TLS at a port.
 func serveAppTLS(t *testing.T, pod *mesh.Pod, port int) {
 	t.Helper()
-	pair, err := tls.LoadX509KeyPair(accesstest.NewAuthority(t).ServerFiles())
+	pair, err := tls.LoadX509KeyPair(accesstest.NewCA(t).ServerFiles())
 	if err != nil {
 		t.Fatal(err)
 	}

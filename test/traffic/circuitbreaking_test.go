@@ -32,7 +32,7 @@ func TestCircuitBreaking(t *testing.T) {
 		{"late", "consecutive5xxErrors: 1, baseEjectionTime: 100ms, maxEjectionPercent: 50, interval: 1h"},
 	} {
 		addServiceOf(t, a, s[0], "server", servicePort("http", 80, 8000+i))
-		intents += inboundDoc(s[0], "server", fmt.Sprintf("port: 80, targetPort: %d, protocol: HTTP, trafficPolicy: {circuitBreaking: {%s}}", 8000+i, s[1])) + clientDoc(s[0], "frontend")
+		intents += serviceDoc(s[0], "server", fmt.Sprintf("port: 80, targetPort: %d, protocol: HTTP, trafficPolicy: {circuitBreaking: {%s}}", 8000+i, s[1])) + clientDoc(s[0], "frontend")
 	}
 	m.Apply(t, intents)
 

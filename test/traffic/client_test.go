@@ -27,7 +27,7 @@ func TestClients(t *testing.T) {
 	} {
 		ports = append(ports, 8000+i)
 		addServiceOf(t, a, s.name, "server", servicePort("http", 80, 8000+i))
-		intents += inboundDoc(s.name, "server", fmt.Sprintf("port: 80, targetPort: %d, protocol: HTTP, authorization: %s", 8000+i, s.authorization))
+		intents += serviceDoc(s.name, "server", fmt.Sprintf("port: 80, targetPort: %d, protocol: HTTP, authorization: %s", 8000+i, s.authorization))
 	}
 	addServiceOf(t, a, "undeclared", "server", servicePort("http", 80, 7777))
 	a.Pod(t, mesh.PodConfig{App: "server", Ports: ports})
@@ -36,7 +36,7 @@ func TestClients(t *testing.T) {
 	teller := a.Pod(t, mesh.PodConfig{App: "teller", ServiceAccount: "web", Namespace: mesh.Expand(t, "${NS}-bank")})
 
 	client := func(service, app, fields string) string {
-		return intentDoc(inboundPath(service)+"/clients/"+app, fmt.Sprintf("app: %s, appLabel: app=%[1]s, %s", app, fields))
+		return intentDoc(servicePath(service)+"/clients/"+app, fmt.Sprintf("app: %s, appLabel: app=%[1]s, %s", app, fields))
 	}
 	const plain = "namespaces: [], cidrs: []"
 	m.Apply(t, intents+
@@ -73,8 +73,8 @@ func TestClients(t *testing.T) {
 	})
 
 	// The deletion of the last client does not open the service, and takes its name from the client's cluster.
-	m.Hub.Delete(t, mesh.Expand(t, inboundPath("by-account")+"/clients/frontend"))
-	m.Hub.Delete(t, mesh.Expand(t, inboundPath("by-namespace")+"/clients/batch"))
+	m.Hub.Delete(t, mesh.Expand(t, servicePath("by-account")+"/clients/frontend"))
+	m.Hub.Delete(t, mesh.Expand(t, servicePath("by-namespace")+"/clients/batch"))
 	expectCases(t, []callCase{
 		{frontend, get("open"), 200},
 		{frontend, get("by-account"), mesh.NoAnswer},

@@ -32,7 +32,7 @@ func TestClusterRecord(t *testing.T) {
 	stock, orders := a.Pod(t, mesh.PodConfig{App: "stock"}), odd.Pod(t, mesh.PodConfig{App: "orders"})
 	const bothPorts = "port: 8080, protocol: HTTP, ports: [{port: 9090, protocol: TCP}], "
 	m.Apply(t, groupDoc("", "stock a", "orders odd")+
-		inboundDoc("stock", "stock", bothPorts)+clientDoc("stock", "orders")+inboundDoc("orders", "orders", bothPorts)+clientDoc("orders", "stock"))
+		serviceDoc("stock", "stock", bothPorts)+clientDoc("stock", "orders")+serviceDoc("orders", "orders", bothPorts)+clientDoc("orders", "stock"))
 	const getOrders, getStock = "GET http://orders.${NS}.mesh.internal:8080", "GET http://stock.${NS}.mesh.internal:8080"
 
 	t.Run("revision", func(t *testing.T) {
@@ -109,10 +109,10 @@ func TestClusterRecord(t *testing.T) {
 				return nil
 			})
 		}
-		m.Apply(t, inboundDoc("orders", "orders", bothPorts+"externalSupport: true, externalName: orders.example.com"))
+		m.Apply(t, serviceDoc("orders", "orders", bothPorts+"externalSupport: true, externalName: orders.example.com"))
 		awaitRecords(odd.IngressIP)
 		outside.Expect(t, http.StatusOK, "GET", "http://"+odd.IngressIP, "Host: orders.example.com")
-		m.Apply(t, inboundDoc("orders", "orders", bothPorts))
+		m.Apply(t, serviceDoc("orders", "orders", bothPorts))
 		awaitRecords()
 		outside.Expect(t, mesh.NoAnswer, "GET", "http://"+odd.IngressIP, "Host: orders.example.com")
 	})

@@ -79,7 +79,7 @@ func TestConnectionSettings(t *testing.T) {
 		{"unprobed", "TCP", ""},
 	} {
 		addServiceOf(t, a, s[0], "server", servicePort(strings.ToLower(s[1]), 80, 8000+i))
-		intents += inboundDoc(s[0], "server", fmt.Sprintf("port: 80, targetPort: %d, protocol: %s, trafficPolicy: {%s}", 8000+i, s[1], s[2])) + clientDoc(s[0], "web")
+		intents += serviceDoc(s[0], "server", fmt.Sprintf("port: 80, targetPort: %d, protocol: %s, trafficPolicy: {%s}", 8000+i, s[1], s[2])) + clientDoc(s[0], "web")
 	}
 	// The timeout of a call lies between the stated connectTimeout and Istio's default of 10 s.
 	m.Apply(t, intents+routingRuleDoc("patient", "all", "timeout: 6s")+routingRuleDoc("hasty", "all", "timeout: 6s"))
@@ -143,7 +143,7 @@ func TestDrain(t *testing.T) {
 	for _, app := range []string{"stock", "ledger"} {
 		a.Service(t, app, servicePort("tcp", 5432, 8080))
 		a.Pod(t, mesh.PodConfig{App: app})
-		intents += inboundDoc(app, app, "port: 5432, targetPort: 8080, protocol: TCP") + clientDoc(app, "web")
+		intents += serviceDoc(app, app, "port: 5432, targetPort: 8080, protocol: TCP") + clientDoc(app, "web")
 	}
 	web, report := a.Pod(t, mesh.PodConfig{App: "web"}), a.Pod(t, mesh.PodConfig{App: "web", ServiceAccount: "report"})
 	m.Apply(t, intents)
@@ -156,7 +156,7 @@ func TestDrain(t *testing.T) {
 	})
 	toLedger, toStock := connect(t, web, ledger), connect(t, web, stock)
 
-	client := intentDoc(inboundPath("stock")+"/clients/report", "app: web, appLabel: app=web, serviceAccount: report, namespaces: [], cidrs: []")
+	client := intentDoc(servicePath("stock")+"/clients/report", "app: web, appLabel: app=web, serviceAccount: report, namespaces: [], cidrs: []")
 	plan := m.Apply(t, client, "--dry-run")
 	if !regexp.MustCompile(`report.* can now call stock\.`).MatchString(plan) || !strings.Contains(plan, "open connections to stock.") || strings.Contains(plan, "ledger") {
 		t.Errorf("the plan must name the identity report and the connections to stock, and nothing of ledger:\n%s", plan)

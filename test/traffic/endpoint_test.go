@@ -66,7 +66,7 @@ func TestReadyPods(t *testing.T) {
 		unstatedPorts = "port: 80, protocol: HTTP, ports: [{port: 90, protocol: TCP}]"
 		statedPorts   = "port: 80, targetPort: 8080, protocol: HTTP, ports: [{port: 90, targetPort: 9090, protocol: TCP}]"
 	)
-	m.Apply(t, groupDoc("", "cart a", "web a b")+inboundDoc("cart", "cart", unstatedPorts)+clientDoc("cart", "web"))
+	m.Apply(t, groupDoc("", "cart a", "web a b")+serviceDoc("cart", "cart", unstatedPorts)+clientDoc("cart", "web"))
 	host := mesh.Expand(t, "cart.${NS}.mesh.internal")
 	url := "http://" + host
 
@@ -89,21 +89,21 @@ func TestReadyPods(t *testing.T) {
 
 	calls := callsFrom(t, near.Host, url, url+":90", "http://cart.${NS}.svc.cluster.local")
 	for _, ports := range []string{unstatedPorts, statedPorts} {
-		m.Apply(t, inboundDoc("cart", "cart", ports))
+		m.Apply(t, serviceDoc("cart", "cart", ports))
 		awaitServers(t, calls, one, two)
 		one.SetReady(t, false)
 		awaitServers(t, calls, two)
 		awaitServers(t, callsFrom(t, far.Host, url+":90"), two)
 		one.SetReady(t, true)
 
-		out := m.Apply(t, inboundDoc("cart", "cart", ports+", trafficPolicy: {loadBalancing: {consistentHash: {httpHeader: x-user}}}"))
+		out := m.Apply(t, serviceDoc("cart", "cart", ports+", trafficPolicy: {loadBalancing: {consistentHash: {httpHeader: x-user}}}"))
 		if !strings.Contains(out, "consistentHash does not choose the pod for calls from edge/b ") {
 			t.Errorf("the write does not warn of the client behind the gateway:\n%s", out)
 		}
 		mesh.Await(t, "each user to keep to one pod", func() error { return checkAffinity(near, url) })
 	}
 
-	m.Apply(t, inboundDoc("cart", "cart", statedPorts+", trafficPolicy: {idleTimeout: 1s, tcpKeepalive: {time: 20m}}"))
+	m.Apply(t, serviceDoc("cart", "cart", statedPorts+", trafficPolicy: {idleTimeout: 1s, tcpKeepalive: {time: 20m}}"))
 	mesh.Await(t, "an idle connection to be closed", func() error {
 		conn, err := far.Dial(t.Context(), "tcp", host+":90")
 		if err != nil {
@@ -119,7 +119,7 @@ func TestReadyPods(t *testing.T) {
 		}
 		return nil
 	})
-	m.Apply(t, inboundDoc("cart", "cart", statedPorts+", trafficPolicy: {tcpKeepalive: {time: 20m}}"))
+	m.Apply(t, serviceDoc("cart", "cart", statedPorts+", trafficPolicy: {tcpKeepalive: {time: 20m}}"))
 	mesh.Await(t, "Linux to time the stated keepalive", func() error {
 		far.Call("GET", url)
 		if sockets := far.Run(t, "ss -Htno dst "+a.EastWestIP); !strings.Contains(sockets, "keepalive,19min") {

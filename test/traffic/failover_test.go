@@ -28,7 +28,7 @@ func TestFailover(t *testing.T) {
 	a.Gateway(t, "ingress")
 	m.AddName(t, "failover.example.com", a.IngressIP)
 	catalog := func(more string) string {
-		return inboundDoc("catalog", "catalog", `port: 80, targetPort: 8080, protocol: HTTP, ports: [{port: 90, targetPort: 9090, protocol: TCP}],
+		return serviceDoc("catalog", "catalog", `port: 80, targetPort: 8080, protocol: HTTP, ports: [{port: 90, targetPort: 9090, protocol: TCP}],
   scope: fleet, externalSupport: true, externalName: failover.example.com, `+more)
 	}
 	m.Apply(t, groupDoc("serviceAccounts: {catalog: catalog}", "catalog a b c", "web a")+catalog("")+clientDoc("catalog", "web")+
@@ -81,7 +81,7 @@ func TestFailoverByService(t *testing.T) {
 	a.Gateway(t, "ingress")
 	m.AddName(t, "mapped.example.com", a.IngressIP)
 	out := m.Apply(t, groupDoc("", "catalog a b", "web a")+
-		inboundDoc("catalog", "catalog", "port: 80, protocol: HTTP, ports: [{port: 91, protocol: TCP}], scope: fleet, externalSupport: true, externalName: mapped.example.com")+
+		serviceDoc("catalog", "catalog", "port: 80, protocol: HTTP, ports: [{port: 91, protocol: TCP}], scope: fleet, externalSupport: true, externalName: mapped.example.com")+
 		clientDoc("catalog", "web"))
 	if !strings.Contains(out, "state targetPort to balance each call") {
 		t.Errorf("the write does not say what targetPort is good for:\n%s", out)
@@ -126,7 +126,7 @@ func TestLocality(t *testing.T) {
 	} {
 		addServiceOf(t, b, s[0], "catalog", servicePort("http", 80, ports[i]))
 		addServiceOf(t, c, s[0], "catalog", servicePort("http", 80, ports[i]))
-		intents += intentDoc(inboundPath(s[0]), fmt.Sprintf("serviceName: %s, app: %s, appLabel: app=catalog, port: 80, targetPort: %d, protocol: HTTP, trafficPolicy: {%s}",
+		intents += intentDoc(servicePath(s[0]), fmt.Sprintf("serviceName: %s, app: %s, appLabel: app=catalog, port: 80, targetPort: %d, protocol: HTTP, trafficPolicy: {%s}",
 			s[0], s[1], ports[i], s[2])) + clientDoc(s[0], "web")
 	}
 	m.Apply(t, intents)
@@ -192,7 +192,7 @@ func cutLinkUnderCalls(t *testing.T, duration time.Duration) silenceFigures {
 	near, far := b.Pod(t, mesh.PodConfig{App: "catalog"}), c.Pod(t, mesh.PodConfig{App: "catalog"})
 	web := a.Pod(t, mesh.PodConfig{App: "web"})
 	m.Apply(t, groupDoc("serviceAccounts: {catalog: catalog}", "catalog b c", "web a")+
-		inboundDoc("catalog", "catalog", "port: 8080, protocol: HTTP")+clientDoc("catalog", "web"))
+		serviceDoc("catalog", "catalog", "port: 8080, protocol: HTTP")+clientDoc("catalog", "web"))
 	url := mesh.Expand(t, "http://catalog.${NS}.mesh.internal:8080/")
 	calls := callsFrom(t, web.Host, url)
 	awaitServers(t, calls, near)

@@ -16,8 +16,8 @@ func TestSidecarScope(t *testing.T) {
 	addServiceOf(t, a, "catalog", "server", servicePort("http", 80, 8080), servicePort("tcp", 5432, 8081))
 	addServiceOf(t, a, "undeclared", "server", servicePort("http", 80, 8082))
 	m.Apply(t, groupDoc("", "server a", "frontend a b")+
-		inboundDoc("catalog", "server", "port: 80, targetPort: 8080, protocol: HTTP, ports: [{port: 5432, targetPort: 8081, protocol: TCP}]")+clientDoc("catalog", "frontend")+
-		inboundDoc("undeclared", "server", "port: 80, targetPort: 8082, protocol: HTTP, authorization: open"))
+		serviceDoc("catalog", "server", "port: 80, targetPort: 8080, protocol: HTTP, ports: [{port: 5432, targetPort: 8081, protocol: TCP}]")+clientDoc("catalog", "frontend")+
+		serviceDoc("undeclared", "server", "port: 80, targetPort: 8082, protocol: HTTP, authorization: open"))
 
 	expect := func(undeclared int) {
 		t.Helper()
@@ -30,7 +30,7 @@ func TestSidecarScope(t *testing.T) {
 	}
 	expect(200)
 	m.Apply(t, groupDoc("sidecarScope: true", "server a", "frontend a b"))
-	expect(anyRefusal) // A proxy sends plain text to a host that it does not know.
+	expect(anyRejection) // A proxy sends plain text to a host that it does not know.
 	m.Apply(t, groupDoc("sidecarScope: false", "server a", "frontend a b"))
 	expect(200)
 }

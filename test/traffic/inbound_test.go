@@ -29,12 +29,12 @@ func TestProtocols(t *testing.T) {
 
 	intents := groupDoc("", "server a", "frontend a b")
 	var cases []callCase
-	expect := func(call string, refusal int) {
-		cases = append(cases, callCase{near, call, 200}, callCase{far, call, 200}, callCase{stranger, call, refusal})
+	expect := func(call string, rejection int) {
+		cases = append(cases, callCase{near, call, 200}, callCase{far, call, 200}, callCase{stranger, call, rejection})
 	}
 	for i, s := range []struct {
 		name, protocol, scheme string
-		port, refusal          int
+		port, rejection        int
 	}{
 		{"pages", "HTTP", "http", 80, 403},
 		{"streams", "HTTP2", "h2c", 80, 403},
@@ -50,28 +50,28 @@ func TestProtocols(t *testing.T) {
 		{"cache", "REDIS", "http", 6379, mesh.NoAnswer},
 	} {
 		addServiceOf(t, a, s.name, "server", servicePort(strings.ToLower(s.protocol), s.port, 8000+i))
-		intents += inboundDoc(s.name, "server", fmt.Sprintf("port: %d, targetPort: %d, protocol: %s", s.port, 8000+i, s.protocol)) + clientDoc(s.name, "frontend")
+		intents += serviceDoc(s.name, "server", fmt.Sprintf("port: %d, targetPort: %d, protocol: %s", s.port, 8000+i, s.protocol)) + clientDoc(s.name, "frontend")
 		if s.scheme != "" {
-			expect(fmt.Sprintf("GET %s://%s${DOMAIN}:%d/shop.Items/Get", s.scheme, s.name, s.port), s.refusal)
+			expect(fmt.Sprintf("GET %s://%s${DOMAIN}:%d/shop.Items/Get", s.scheme, s.name, s.port), s.rejection)
 		}
 	}
 
 	a.Apply(t, `{apiVersion: v1, kind: Service, metadata: {name: headless, namespace: "${NS}"}, spec: {clusterIP: None, selector: {app: server}, ports: [{name: tcp, port: 8020}]}}`)
-	intents += inboundDoc("headless", "server", "port: 8020, targetPort: 8020, protocol: TCP, headless: true") + clientDoc("headless", "frontend")
+	intents += serviceDoc("headless", "server", "port: 8020, targetPort: 8020, protocol: TCP, headless: true") + clientDoc("headless", "frontend")
 	expect("GET http://headless${DOMAIN}:8020", mesh.NoAnswer)
 	const instance = "GET http://first.headless.${NS}.svc.cluster.local:8020"
 	cases = append(cases, callCase{near, instance, 200}, callCase{far, instance, mesh.NoAnswer})
 
 	addServiceOf(t, a, "named", "server", servicePort("http", 80, 8021))
-	intents += inboundDoc("named", "server", `port: 80, targetPort: 8021, protocol: HTTP, globalName: "api.${NS}.example"`) + clientDoc("named", "frontend")
+	intents += serviceDoc("named", "server", `port: 80, targetPort: 8021, protocol: HTTP, globalName: "api.${NS}.example"`) + clientDoc("named", "frontend")
 	expect("GET http://api.${NS}.example", 403)
 	cases = append(cases, callCase{far, "GET http://named.${NS}.mesh.internal", mesh.NoAnswer})
 
 	// Two intents describe one service, and each has its own port and client.
 	addServiceOf(t, a, "shared", "server", servicePort("http", 80, 8022), servicePort("tcp", 7000, 8023))
-	intents += inboundDoc("shared", "server", "port: 80, targetPort: 8022, protocol: HTTP") + clientDoc("shared", "frontend") +
-		intentDoc(inboundPath("shared-tcp"), "app: server, appLabel: app=server, serviceName: shared, port: 7000, targetPort: 8023, protocol: TCP") +
-		intentDoc(inboundPath("shared-tcp")+"/clients/other", "app: frontend, appLabel: app=stranger, serviceAccount: stranger, namespaces: [], cidrs: []")
+	intents += serviceDoc("shared", "server", "port: 80, targetPort: 8022, protocol: HTTP") + clientDoc("shared", "frontend") +
+		intentDoc(servicePath("shared-tcp"), "app: server, appLabel: app=server, serviceName: shared, port: 7000, targetPort: 8023, protocol: TCP") +
+		intentDoc(servicePath("shared-tcp")+"/clients/other", "app: frontend, appLabel: app=stranger, serviceAccount: stranger, namespaces: [], cidrs: []")
 	expect("GET http://shared${DOMAIN}", 403)
 	cases = append(cases, callCase{stranger, "GET http://shared${DOMAIN}:7000", 200}, callCase{far, "GET http://shared${DOMAIN}:7000", mesh.NoAnswer})
 
@@ -156,7 +156,7 @@ func TestTLSModes(t *testing.T) {
 		{"simple", "server", "port: 443, targetPort: 8443, protocol: TLS, management: {tlsType: SIMPLE}"},
 		{"legacy", "legacy", `port: 80, targetPort: 8080, protocol: HTTP, management: {sidecarProxy: "no"}`},
 	} {
-		intents += inboundDoc(s[0], s[1], s[2]+", authorization: open") + clientDoc(s[0], "frontend")
+		intents += serviceDoc(s[0], s[1], s[2]+", authorization: open") + clientDoc(s[0], "frontend")
 	}
 	m.Apply(t, intents)
 	const local = ".${NS}.svc.cluster.local"
@@ -168,7 +168,7 @@ func TestTLSModes(t *testing.T) {
 		{near, "GET https://simple${DOMAIN}", 200},
 		{far, "GET https://simple${DOMAIN}", 200},
 		{near, "GET http://legacy${DOMAIN}", 200},
-		{far, "GET http://legacy${DOMAIN}", anyRefusal},
+		{far, "GET http://legacy${DOMAIN}", anyRejection},
 	}),
 		callCase{plain, "GET http://mutual" + local, mesh.NoAnswer},
 		callCase{plain, "GET http://none" + local, 200},
@@ -225,7 +225,7 @@ func TestSimpleTLS(t *testing.T) {
 		}
 		s.pod.Serve(t, tls.NewListener(s.pod.Listen(t, 8440+i), &tls.Config{Certificates: []tls.Certificate{pair}}))
 		addServiceOf(t, a, s.name, s.pod.App, servicePort(strings.ToLower(s.protocol), 8000+i, 8440+i))
-		intents += inboundDoc(s.name, s.pod.App, fmt.Sprintf("port: %d, targetPort: %d, protocol: %s, authorization: open, management: {tlsType: SIMPLE, sidecarProxy: %q}",
+		intents += serviceDoc(s.name, s.pod.App, fmt.Sprintf("port: %d, targetPort: %d, protocol: %s, authorization: open, management: {tlsType: SIMPLE, sidecarProxy: %q}",
 			8000+i, 8440+i, s.protocol, map[*mesh.Pod]string{bare: "no", proxied: "yes"}[s.pod])) + clientDoc(s.name, "web")
 		cases = append(cases, callCase{web, fmt.Sprintf("GET http://%s${DOMAIN}:%d", s.name, 8000+i), s.want})
 	}

@@ -24,7 +24,7 @@ type ingressSite struct {
 	mesh    *mesh.Mesh
 	cluster *mesh.Cluster
 	pod     *mesh.Pod
-	ca      *accesstest.Authority
+	ca      *accesstest.CA
 }
 
 func newIngressSite(t *testing.T, ports ...int) *ingressSite {
@@ -33,7 +33,7 @@ func newIngressSite(t *testing.T, ports ...int) *ingressSite {
 	a := m.Cluster(t, "a")
 	a.Gateway(t, "ingress")
 	m.Apply(t, groupDoc("", "site a"))
-	return &ingressSite{m, a, a.Pod(t, mesh.PodConfig{App: "site", Ports: ports}), accesstest.NewAuthority(t)}
+	return &ingressSite{m, a, a.Pod(t, mesh.PodConfig{App: "site", Ports: ports}), accesstest.NewCA(t)}
 }
 
 // expose creates the Service for a port of the pod, and returns its inbound intent.
@@ -41,7 +41,7 @@ func (s *ingressSite) expose(t *testing.T, service, protocol string, port int, h
 	t.Helper()
 	s.cluster.Apply(t, fmt.Sprintf(`{apiVersion: v1, kind: Service, metadata: {name: %s, namespace: "${NS}"}, spec: {selector: {app: site}, ports: [{name: %s, port: %d}]}}`,
 		service, strings.ToLower(protocol), port))
-	return inboundDoc(service, "site", fmt.Sprintf(`port: %d, targetPort: %[1]d, protocol: %s, externalSupport: true, externalName: "%s.${NS}.example", %s`, port, protocol, host, fields))
+	return serviceDoc(service, "site", fmt.Sprintf(`port: %d, targetPort: %[1]d, protocol: %s, externalSupport: true, externalName: "%s.${NS}.example", %s`, port, protocol, host, fields))
 }
 
 // applyWithSecrets applies intents, and then the Secrets of the cluster's bundle.
@@ -177,10 +177,10 @@ func TestIngressTLS(t *testing.T) {
 }
 
 func outsideClientDoc(service, name, cidr string) string {
-	return intentDoc(inboundPath(service)+"/clients/"+name, fmt.Sprintf("app: %[1]s, appLabel: app=%[1]s, namespaces: [], cidrs: [%s]", name, cidr))
+	return intentDoc(servicePath(service)+"/clients/"+name, fmt.Sprintf("app: %[1]s, appLabel: app=%[1]s, namespaces: [], cidrs: [%s]", name, cidr))
 }
 
-// jwtField returns the field jwt of an inbound that accepts the tokens of an issuer.
+// jwtField returns the field jwt of a service that accepts the tokens of an issuer.
 func jwtField(t *testing.T, issuer *accesstest.Issuer) string {
 	t.Helper()
 	key := issuer.Key()
@@ -237,7 +237,7 @@ func TestIngressTCP(t *testing.T) {
 	expectAtIngress(t, office, http.StatusOK, 7432, url)
 
 	// The deletion of the last client with cidrs does not open the port to everybody.
-	s.mesh.Hub.Delete(t, mesh.Expand(t, inboundPath("db")+"/clients/office"))
+	s.mesh.Hub.Delete(t, mesh.Expand(t, servicePath("db")+"/clients/office"))
 	expectAtIngress(t, office, mesh.NoAnswer, 0, url)
 	expectAtIngress(t, stranger, mesh.NoAnswer, 0, url)
 }

@@ -30,22 +30,22 @@ func groupDoc(fields string, placements ...string) string {
 	return intentDoc(prodPath, fmt.Sprintf(`namespace: "${NS}", placements: [%s], %s`, strings.Join(list, ", "), fields)) + intentDoc(webPath, "")
 }
 
-func inboundPath(service string) string { return webPath + "/inbound-intents/" + service }
+func servicePath(service string) string { return webPath + "/inbound-intents/" + service }
 
-// inboundDoc returns a service of the pods with the label app. The fields must have its port and protocol.
-func inboundDoc(service, app, fields string) string {
-	return intentDoc(inboundPath(service), fmt.Sprintf("app: %[2]s, appLabel: app=%[2]s, serviceName: %[1]s, %[3]s", service, app, fields))
+// serviceDoc returns a service of the pods with the label app. The fields must have its port and protocol.
+func serviceDoc(service, app, fields string) string {
+	return intentDoc(servicePath(service), fmt.Sprintf("app: %[2]s, appLabel: app=%[2]s, serviceName: %[1]s, %[3]s", service, app, fields))
 }
 
 // clientDoc returns a client whose app and service account have the same name.
 func clientDoc(service, app string) string {
-	return intentDoc(inboundPath(service)+"/clients/"+app, fmt.Sprintf("app: %[1]s, appLabel: app=%[1]s, serviceAccount: %[1]s, namespaces: [], cidrs: []", app))
+	return intentDoc(servicePath(service)+"/clients/"+app, fmt.Sprintf("app: %[1]s, appLabel: app=%[1]s, serviceAccount: %[1]s, namespaces: [], cidrs: []", app))
 }
 
 func accessPointDoc(service, client, name, fields string) string {
-	return intentDoc(inboundPath(service)+"/clients/"+client+"/access-points/"+name, fields)
+	return intentDoc(servicePath(service)+"/clients/"+client+"/access-points/"+name, fields)
 }
 
 func routingRuleDoc(service, name, fields string) string {
-	return intentDoc(inboundPath(service)+"/routing-rules/"+name, fields)
+	return intentDoc(servicePath(service)+"/routing-rules/"+name, fields)
 }

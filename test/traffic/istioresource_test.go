@@ -15,7 +15,7 @@ func TestIstioResources(t *testing.T) {
 	near, far := a.Pod(t, mesh.PodConfig{App: "catalog"}), b.Pod(t, mesh.PodConfig{App: "frontend"})
 	const resources = webPath + "/istio-resources/"
 	m.Apply(t, groupDoc("", "catalog a", "frontend b")+
-		inboundDoc("catalog", "catalog", "port: 8080, targetPort: 8080, protocol: HTTP")+clientDoc("catalog", "frontend")+clientDoc("catalog", "catalog")+
+		serviceDoc("catalog", "catalog", "port: 8080, targetPort: 8080, protocol: HTTP")+clientDoc("catalog", "frontend")+clientDoc("catalog", "catalog")+
 		intentDoc(resources+"no-admin", `clusters: {clusters: [{clusterProvider: edge, cluster: a}]}, resource: {apiVersion: security.istio.io/v1, kind: AuthorizationPolicy,
   metadata: {name: no-admin, namespace: "${NS}"}, spec: {action: DENY, rules: [{to: [{operation: {paths: [/admin], ports: ["8080"]}}]}]}}`)+
 		intentDoc(resources+"gone", `clusters: {clusters: [{clusterProvider: edge, cluster: b}]}, resource: {apiVersion: networking.istio.io/v1, kind: VirtualService,

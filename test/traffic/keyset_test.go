@@ -26,7 +26,7 @@ func TestIssuerKeys(t *testing.T) {
 		t.Helper()
 		mesh.Await(t, "the problems in the status", func() error {
 			var status response.IntentStatus
-			m.Hub.Get(t, mesh.Expand(t, inboundPath("catalog"))+"/status", &status)
+			m.Hub.Get(t, mesh.Expand(t, servicePath("catalog"))+"/status", &status)
 			if problems := status.Clusters[0].Problems; (len(problems) > 0) != (want != "") || !strings.Contains(fmt.Sprint(problems), want) {
 				return fmt.Errorf("they are %v, want %q", problems, want)
 			}
@@ -34,7 +34,7 @@ func TestIssuerKeys(t *testing.T) {
 		})
 	}
 	m.Apply(t, groupDoc("", "catalog a", "frontend a")+clientDoc("catalog", "frontend")+
-		inboundDoc("catalog", "catalog", fmt.Sprintf(`port: 8080, protocol: HTTP, jwt: [{issuer: %q, jwksUri: "%[1]s/keys"}]`, issuer.URL)))
+		serviceDoc("catalog", "catalog", fmt.Sprintf(`port: 8080, protocol: HTTP, jwt: [{issuer: %q, jwksUri: "%[1]s/keys"}]`, issuer.URL)))
 	first := issuer.Token("ann")
 	expect(http.StatusUnauthorized, "/", "forged."+first)
 	expect(http.StatusOK, "/", first)

@@ -30,12 +30,12 @@ func TestLoadBalancing(t *testing.T) {
 		{"ring", "consistentHash: {httpQueryParameter: user, minimumRingSize: 1}"},
 	} {
 		addServiceOf(t, a, s[0], "cart", servicePort("http", 80, ports[i]))
-		intents += inboundDoc(s[0], "cart", fmt.Sprintf("port: 80, targetPort: %d, protocol: HTTP, trafficPolicy: {loadBalancing: {%s}}", ports[i], s[1])) + clientDoc(s[0], "web")
+		intents += serviceDoc(s[0], "cart", fmt.Sprintf("port: 80, targetPort: %d, protocol: HTTP, trafficPolicy: {loadBalancing: {%s}}", ports[i], s[1])) + clientDoc(s[0], "web")
 	}
 	addServiceOf(t, a, "direct", "cart", servicePort("http", 8008, 8008))
 	addServiceOf(t, a, "balanced", "cart", servicePort("http", 8009, 8009))
-	intents += inboundDoc("direct", "cart", "port: 8008, targetPort: 8008, protocol: HTTP, trafficPolicy: {loadBalancing: {type: PASSTHROUGH}}") + clientDoc("direct", "web") +
-		inboundDoc("balanced", "cart", "port: 8009, targetPort: 8009, protocol: HTTP") + clientDoc("balanced", "web")
+	intents += serviceDoc("direct", "cart", "port: 8008, targetPort: 8008, protocol: HTTP, trafficPolicy: {loadBalancing: {type: PASSTHROUGH}}") + clientDoc("direct", "web") +
+		serviceDoc("balanced", "cart", "port: 8009, targetPort: 8009, protocol: HTTP") + clientDoc("balanced", "web")
 	m.Apply(t, intents)
 
 	// count repeats a call, and returns the number of answers from each pod.

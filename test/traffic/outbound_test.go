@@ -57,7 +57,7 @@ func (b *bank) file(t *testing.T, name string) string {
 	return base64.StdEncoding.EncodeToString([]byte(testfile.Read(t, filepath.Join(b.Dir, name))))
 }
 
-// mutualTLS returns the field tls of an outbound with a client's certificate.
+// mutualTLS returns the field tls of an external service with a client's certificate.
 func (b *bank) mutualTLS(t *testing.T, client string) string {
 	return fmt.Sprintf("tls: {mode: MUTUAL, caCertificate: %s, clientCertificate: %s, clientPrivateKey: %s}", b.file(t, "ca.crt"), b.file(t, client+".crt"), b.file(t, client+".key"))
 }
@@ -100,19 +100,19 @@ func expectUseOfCluster(t *testing.T, proxy *mesh.Pod, text string, call func())
 	})
 }
 
-// outboundDocs returns the test's group, whose apps pay, web and job run on cluster a, with outbounds that are
+// externalServiceDocs returns the test's group, whose apps pay, web and job run on cluster a, with external services that are
 // each written "NAME: FIELDS". Only the service account of pay is declared.
-func outboundDocs(outbounds ...string) string {
+func externalServiceDocs(externals ...string) string {
 	documents := groupDoc("serviceAccounts: {pay: pay}", "pay a", "web a", "job a")
-	for _, o := range outbounds {
+	for _, o := range externals {
 		name, fields, _ := strings.Cut(o, ": ")
 		documents += intentDoc(webPath+"/outbound-intents/"+name, fields)
 	}
 	return documents
 }
 
-// TestOutbound calls hosts outside the mesh with each field of an outbound intent.
-func TestOutbound(t *testing.T) {
+// TestExternalService calls hosts outside the mesh with each field of an outbound intent.
+func TestExternalService(t *testing.T) {
 	t.Parallel()
 	m := mesh.Shared(t)
 	a := m.Cluster(t, "a")
@@ -130,7 +130,7 @@ func TestOutbound(t *testing.T) {
 		http80       = ", port: 80, protocol: HTTP, "
 	)
 	trust := "caCertificate: " + bank.file(t, "ca.crt")
-	m.Apply(t, outboundDocs(
+	m.Apply(t, externalServiceDocs(
 		"maps-pay: "+ofPay+"externalServiceName: maps.bank.example, port: 443, protocol: TLS",
 		"maps-web: "+ofWeb+"externalServiceName: maps.bank.example, port: 443, protocol: TLS",
 		"db1: "+ofPay+"externalServiceName: db1.example.com, port: 5432, protocol: TCP",
@@ -155,8 +155,8 @@ func TestOutbound(t *testing.T) {
 		"passed: "+ofWeb+"externalServiceName: passed.bank.example, egressGateway: true, port: 443, protocol: TLS",
 		"account: app: pay, externalServiceName: db.bank.example, egressGateway: true, port: 5432, protocol: TCP",
 		"labeled: "+ofWeb+"externalServiceName: labeled.bank.example, egressGateway: true, port: 5432, protocol: TCP",
-	)+inboundDoc("web", "web", "port: 5432, protocol: TCP")+clientDoc("web", "pay"))
-	m.Apply(t, strings.NewReplacer(prodPath, prodPath+"-next", `"${NS}"`, "${NS}-next").Replace(outboundDocs(
+	)+serviceDoc("web", "web", "port: 5432, protocol: TCP")+clientDoc("web", "pay"))
+	m.Apply(t, strings.NewReplacer(prodPath, prodPath+"-next", `"${NS}"`, "${NS}-next").Replace(externalServiceDocs(
 		"gateway: app: pay, externalServiceName: gateway.bank.example, egressGateway: true"+http80+bank.mutualTLS(t, "neighbor"))))
 
 	// An installer would also apply the bundle's objects of other tests.
@@ -243,11 +243,11 @@ func TestOutbound(t *testing.T) {
 // expectTLSFailure waits until a pod's sidecar refuses the certificate of a host. Only its access log has the reason.
 func expectTLSFailure(t *testing.T, from *mesh.Pod, host string) {
 	t.Helper()
-	refusal := regexp.MustCompile(`CERTIFICATE_VERIFY_FAILED.*"` + regexp.QuoteMeta(host) + `"`)
+	rejection := regexp.MustCompile(`CERTIFICATE_VERIFY_FAILED.*"` + regexp.QuoteMeta(host) + `"`)
 	from.Expect(t, http.StatusServiceUnavailable, "GET", "http://"+host)
 	mesh.Await(t, "the sidecar of "+from.Name+" to refuse the certificate of "+host, func() error {
-		if got := from.Call("GET", "http://"+host); !refusal.MatchString(from.Logs()) {
-			return fmt.Errorf("the call gets %v, and no line of the log matches %s", got, refusal)
+		if got := from.Call("GET", "http://"+host); !rejection.MatchString(from.Logs()) {
+			return fmt.Errorf("the call gets %v, and no line of the log matches %s", got, rejection)
 		}
 		return nil
 	})

@@ -16,8 +16,8 @@ func TestEncodedPaths(t *testing.T) {
 	a.Pod(t, mesh.PodConfig{App: "catalog"})
 	frontend, bare := a.Pod(t, mesh.PodConfig{App: "frontend"}), a.Pod(t, mesh.PodConfig{App: "bare", NoSidecar: true})
 	intents := groupDoc("", "catalog a", "frontend a") +
-		inboundDoc("catalog", "catalog", "port: 8080, targetPort: 8080, protocol: HTTP, ports: [{port: 9090, targetPort: 9090, protocol: TCP}], management: {tlsType: NONE}") +
-		intentDoc(inboundPath("catalog")+"/clients/pods", "app: frontend, appLabel: app=frontend, namespaces: [], cidrs: [10.244.0.0/16]") +
+		serviceDoc("catalog", "catalog", "port: 8080, targetPort: 8080, protocol: HTTP, ports: [{port: 9090, targetPort: 9090, protocol: TCP}], management: {tlsType: NONE}") +
+		intentDoc(servicePath("catalog")+"/clients/pods", "app: frontend, appLabel: app=frontend, namespaces: [], cidrs: [10.244.0.0/16]") +
 		accessPointDoc("catalog", "pods", "items", "action: ALLOW, url: ['/items/*'], access: [GET]") +
 		accessPointDoc("catalog", "pods", "private", "action: DENY, url: ['/items/private/*'], access: [GET]") +
 		accessPointDoc("catalog", "pods", "raw", "action: ALLOW, url: ['*'], access: ['*'], ports: [9090]")

@@ -31,7 +31,7 @@ func startChain(t *testing.T, placements, intents string) *chain {
 	group := intentDoc(prodPath, `namespace: "${NS}", serviceAccounts: {catalog: catalog, printer: printer}, placements: [`+placements+`
   {app: catalog, clusters: [{clusterProvider: edge, cluster: dc}]}, {app: till, selector: {matchLabels: {tier: shop}}}]`)
 	c.Apply(t, c.runningShopDoc("shop")+chainShopDoc(1)+chainShopDoc(2)+group+intentDoc(webPath, "")+
-		inboundDoc("catalog", "catalog", "port: 8080, protocol: HTTP")+clientDoc("catalog", "till")+intents)
+		serviceDoc("catalog", "catalog", "port: 8080, protocol: HTTP")+clientDoc("catalog", "till")+intents)
 	c.till.Expect(t, http.StatusOK, "GET", mesh.Expand(t, chainCatalogURL))
 	return c
 }
@@ -71,7 +71,7 @@ func TestPattern(t *testing.T) {
 	t.Parallel()
 	// The printer is a client of the catalog, so the till's namespace keeps its route when the shop is excluded.
 	c := startChain(t, "{app: printer, clusters: [{clusterProvider: edge, cluster: shop-z}]},", clientDoc("catalog", "printer")+
-		inboundDoc("printer", "printer", "port: 8080, targetPort: 8080, protocol: HTTP, scope: cluster")+clientDoc("printer", "till"))
+		serviceDoc("printer", "printer", "port: 8080, targetPort: 8080, protocol: HTTP, scope: cluster")+clientDoc("printer", "till"))
 	c.shop.Service(t, "printer")
 	printer := c.shop.Pod(t, mesh.PodConfig{App: "printer"})
 	const getCatalog, getPrinter = "GET " + chainCatalogURL, "GET http://printer.${NS}.mesh.internal:8080/"

@@ -41,11 +41,11 @@ func TestStolenCluster(t *testing.T) {
 	// The catalog's pods have a service on each port. Each restricts its callers in another way.
 	const pattern, exact, byNamespace, open = 8080, 8081, 8082, 8083
 	service := func(name string, port int, fields string) string {
-		return inboundDoc(name, "catalog", fmt.Sprintf("port: %d, protocol: HTTP, %s", port, fields))
+		return serviceDoc(name, "catalog", fmt.Sprintf("port: %d, protocol: HTTP, %s", port, fields))
 	}
 	c := startChain(t, "{app: office, clusters: [{clusterProvider: edge, cluster: shop-1}]},", chainShopDoc(3)+
 		service("exact", exact, "exactPrincipals: true")+clientDoc("exact", "till")+service("open", open, "authorization: open")+
-		service("by-namespace", byNamespace, "")+intentDoc(inboundPath("by-namespace")+"/clients/office", "app: office, appLabel: app=office, namespaces: [office], cidrs: []"))
+		service("by-namespace", byNamespace, "")+intentDoc(servicePath("by-namespace")+"/clients/office", "app: office, appLabel: app=office, namespaces: [office], cidrs: []"))
 	for name, port := range map[string]int{"exact": exact, "by-namespace": byNamespace, "open": open} {
 		addServiceOf(t, c.center, name, "catalog", servicePort("http", port, port))
 		c.catalog.Serve(t, c.catalog.Listen(t, port))

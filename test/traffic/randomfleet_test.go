@@ -139,7 +139,7 @@ func (f *randomFleet) authorizationRule(hasSource bool) string {
 	return "{" + f.one(from, to, from+", "+to, from+", "+to, f.sometimes(2, from)) + "}"
 }
 
-// changeService rolls an inbound with its clients, access points and routing rules.
+// changeService rolls a service with its clients, access points and routing rules.
 func (f *randomFleet) changeService(t *testing.T, app string) {
 	t.Helper()
 	in := "/inbound-intents/" + app

@@ -61,10 +61,10 @@ func TestRoutingRules(t *testing.T) {
 	addServiceOf(t, b, "wide", "catalog", servicePort("http", 80, 8083))
 
 	intents := groupDoc("", "catalog a", "wide a b", "checkout a", "frontend b") +
-		inboundDoc("catalog", "catalog", "port: 80, targetPort: 8080, protocol: HTTP") +
-		inboundDoc("audit", "catalog", "port: 80, targetPort: 8081, protocol: HTTP") +
-		inboundDoc("stock", "catalog", "port: 5432, targetPort: 8082, protocol: TCP, ports: [{port: 443, targetPort: 8443, protocol: TLS}, {port: 9090, targetPort: 9090, protocol: GRPC}]") +
-		intentDoc(inboundPath("wide"), "app: wide, appLabel: app=catalog, serviceName: wide, port: 80, targetPort: 8083, protocol: HTTP")
+		serviceDoc("catalog", "catalog", "port: 80, targetPort: 8080, protocol: HTTP") +
+		serviceDoc("audit", "catalog", "port: 80, targetPort: 8081, protocol: HTTP") +
+		serviceDoc("stock", "catalog", "port: 5432, targetPort: 8082, protocol: TCP, ports: [{port: 443, targetPort: 8443, protocol: TLS}, {port: 9090, targetPort: 9090, protocol: GRPC}]") +
+		intentDoc(servicePath("wide"), "app: wide, appLabel: app=catalog, serviceName: wide, port: 80, targetPort: 8083, protocol: HTTP")
 	for _, service := range []string{"catalog", "audit", "stock", "wide"} {
 		intents += clientDoc(service, "checkout") + clientDoc(service, "frontend")
 	}

@@ -24,7 +24,7 @@ func TestShops(t *testing.T) {
 		return groupDoc("serviceAccounts: {printer: printer}, "+fields, "printer "+printers, "till a c", "office b")
 	}
 	printer := func(fields string) string {
-		return inboundDoc("printer", "printer", "port: 8080, targetPort: 8080, protocol: HTTP, "+fields)
+		return serviceDoc("printer", "printer", "port: 8080, targetPort: 8080, protocol: HTTP, "+fields)
 	}
 	const (
 		globalName, kubernetesName = "http://printer.${NS}.mesh.internal:8080", "http://printer.${NS}.svc.cluster.local:8080"

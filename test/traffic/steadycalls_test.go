@@ -32,7 +32,7 @@ func TestSteadyCalls(t *testing.T) {
 	callers := []*mesh.Pod{a.Pod(t, mesh.PodConfig{App: "frontend"}), b.Pod(t, mesh.PodConfig{App: "frontend"})}
 	batch := b.Pod(t, mesh.PodConfig{App: "batch"})
 	placeOn := func(cluster string) string { return groupDoc("", "catalog "+cluster, "frontend a b", "batch b") }
-	m.Apply(t, placeOn("a")+inboundDoc("catalog", "catalog", "port: 80, targetPort: 8080, protocol: HTTP, ports: [{port: 5432, targetPort: 9090, protocol: TCP}]")+
+	m.Apply(t, placeOn("a")+serviceDoc("catalog", "catalog", "port: 80, targetPort: 8080, protocol: HTTP, ports: [{port: 5432, targetPort: 9090, protocol: TCP}]")+
 		clientDoc("catalog", "frontend")+clientDoc("catalog", "batch"))
 
 	var cases []callCase
@@ -59,7 +59,7 @@ func TestSteadyCalls(t *testing.T) {
 	split := func(v2 int) func() {
 		return func() { m.Apply(t, routingRuleDoc("catalog", "canary", splitByVersion(v2))) }
 	}
-	removeRule := func() { m.Hub.Delete(t, mesh.Expand(t, inboundPath("catalog")+"/routing-rules/canary")) }
+	removeRule := func() { m.Hub.Delete(t, mesh.Expand(t, servicePath("catalog")+"/routing-rules/canary")) }
 	move := func(cluster string) func() {
 		return func() {
 			m.Apply(t, placeOn(cluster), "--rollout", testfile.Write(t, t.TempDir()+"/strategy.yaml", "waves: [{percent: 100}]"))
@@ -81,7 +81,7 @@ func TestSteadyCalls(t *testing.T) {
 	step("completing the split", split(100), v2)
 	step("removing the routing rule", removeRule, v1, v2)
 	step("adding an intent that renames the service's objects", func() {
-		m.Apply(t, intentDoc(inboundPath("a-catalog"), "app: catalog, appLabel: app=catalog, serviceName: catalog, port: 80, targetPort: 8080, protocol: HTTP"))
+		m.Apply(t, intentDoc(servicePath("a-catalog"), "app: catalog, appLabel: app=catalog, serviceName: catalog, port: 80, targetPort: 8080, protocol: HTTP"))
 	}, v1, v2)
 	step("killing the leader", func() {
 		nodes := m.Nodes(t)
@@ -101,7 +101,7 @@ func TestSteadyCalls(t *testing.T) {
 	step("moving the service", move("b"), onB)
 	step("moving the service back", move("a"), v1, v2)
 	step("revoking another client", func() {
-		m.Hub.Delete(t, mesh.Expand(t, inboundPath("catalog")+"/clients/batch"))
+		m.Hub.Delete(t, mesh.Expand(t, servicePath("catalog")+"/clients/batch"))
 		batch.Expect(t, http.StatusForbidden, "GET", mesh.Expand(t, batchCall[len("GET "):]))
 	}, v1, v2)
 }

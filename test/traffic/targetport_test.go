@@ -20,7 +20,7 @@ func TestUnknownTargetPort(t *testing.T) {
 	web := a.Pod(t, mesh.PodConfig{App: "web"})
 	first, second := mesh.Expand(t, "http://orders.${NS}.svc.cluster.local/"), mesh.Expand(t, "http://orders.${NS}.svc.cluster.local:8080/")
 	orders := func(fields string) string {
-		return inboundDoc("orders", "orders", `port: 80, protocol: HTTP, externalSupport: true, externalName: "${NS}.example.com", `+fields)
+		return serviceDoc("orders", "orders", `port: 80, protocol: HTTP, externalSupport: true, externalName: "${NS}.example.com", `+fields)
 	}
 	expectWarning := func(output, want string) {
 		t.Helper()

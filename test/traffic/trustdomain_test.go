@@ -21,11 +21,11 @@ func TestTrustDomains(t *testing.T) {
 	north := a.Pod(t, mesh.PodConfig{App: "north", ServiceAccount: "web"})
 	south := c.Pod(t, mesh.PodConfig{App: "south", ServiceAccount: "web"})
 	client := func(service, app string) string {
-		return intentDoc(inboundPath(service)+"/clients/"+app, "app: "+app+", appLabel: app="+app+", namespaces: [], cidrs: []")
+		return intentDoc(servicePath(service)+"/clients/"+app, "app: "+app+", appLabel: app="+app+", namespaces: [], cidrs: []")
 	}
 	m.Apply(t, groupDoc("serviceAccounts: {north: web, south: web}", "north a", "south c")+
-		inboundDoc("north", "north", "port: 8080, protocol: HTTP")+client("north", "south")+
-		inboundDoc("south", "south", "port: 8080, protocol: HTTP")+client("south", "north"))
+		serviceDoc("north", "north", "port: 8080, protocol: HTTP")+client("north", "south")+
+		serviceDoc("south", "south", "port: 8080, protocol: HTTP")+client("south", "north"))
 
 	for server, caller := range map[*mesh.Pod]*mesh.Pod{north: south, south: north} {
 		if got := caller.Expect(t, http.StatusOK, "GET", mesh.Expand(t, "http://"+server.App+".${NS}.mesh.internal:8080/")); got.Echo.Server != server.Name {
@@ -49,11 +49,11 @@ func TestIdentities(t *testing.T) {
 	foreignClient := func(app, cluster, fields string) string {
 		return intentDoc("/v2/projects/${NS}/composite-apps/store/v1/deployment-intent-groups/"+app,
 			fmt.Sprintf("namespace: %[1]s, placements: [{app: %[1]s, clusters: [{clusterProvider: edge, cluster: %s}]}]", app, cluster)) +
-			intentDoc(inboundPath("catalog")+"/clients/"+app, fmt.Sprintf(
+			intentDoc(servicePath("catalog")+"/clients/"+app, fmt.Sprintf(
 				`app: %[1]s, appLabel: app=%[1]s, namespaces: [], cidrs: [], group: {project: "${NS}", compositeApp: store, version: v1, group: %[1]s}, %s`, app, fields))
 	}
 	m.Apply(t, intentDoc("/v2/cluster-providers/edge/clusters/depot", "trustDomain: depots.example")+
-		groupDoc("", "catalog c", "web a", "far depot", "both a c")+inboundDoc("catalog", "catalog", "port: 8080, protocol: HTTP")+
+		groupDoc("", "catalog c", "web a", "far depot", "both a c")+serviceDoc("catalog", "catalog", "port: 8080, protocol: HTTP")+
 		clientDoc("catalog", "web")+clientDoc("catalog", "far")+clientDoc("catalog", "both")+clientDoc("catalog", "nowhere")+
 		accessPointDoc("catalog", "both", "never", "action: DENY, url: [/admin], access: ['*']")+
 		foreignClient("desk", "depot", "")+foreignClient("till", "a", "")+foreignClient("teller", "depot", "serviceAccount: teller"))

@@ -135,10 +135,10 @@ func TestWhy(t *testing.T) {
 		addServiceOf(t, a, name, "server", servicePort("http", 80, 8000+i))
 	}
 	service := func(name, fields string) string {
-		return inboundDoc(name, "server", fmt.Sprintf("port: 80, targetPort: %d, protocol: HTTP, %s", portOf[name], fields)) + clientDoc(name, "frontend")
+		return serviceDoc(name, "server", fmt.Sprintf("port: 80, targetPort: %d, protocol: HTTP, %s", portOf[name], fields)) + clientDoc(name, "frontend")
 	}
 	worker := func(account string) string {
-		return intentDoc(inboundPath("billing")+"/clients/worker", "app: worker, appLabel: app=worker, namespaces: [], cidrs: [], serviceAccount: "+account)
+		return intentDoc(servicePath("billing")+"/clients/worker", "app: worker, appLabel: app=worker, namespaces: [], cidrs: [], serviceAccount: "+account)
 	}
 	key := accesstest.NewIssuer(t).Key()
 	publicKey, err := json.Marshal(key.Public())
@@ -160,8 +160,8 @@ func TestWhy(t *testing.T) {
 		service("account", fmt.Sprintf(`jwt: [{issuer: login, jwks: '{"keys": [%s]}'}]`, publicKey))+accessPointDoc("account", "frontend", "read", readAll+", users: [{issuer: login}]")+
 		service("broken", "")+routingRuleDoc("broken", "chaos", "fault: {abort: {percent: 100, status: 418}}")+
 		service("local", "scope: cluster")+service("billing", "")+worker("accountant")+service("idle", "")+
-		inboundDoc("stock", "stock", "port: 80, targetPort: 8080, protocol: HTTP")+clientDoc("stock", "frontend")+
-		inboundDoc("ledger", "ledger", "port: 80, protocol: HTTP")+clientDoc("ledger", "frontend"))
+		serviceDoc("stock", "stock", "port: 80, targetPort: 8080, protocol: HTTP")+clientDoc("stock", "frontend")+
+		serviceDoc("ledger", "ledger", "port: 80, protocol: HTTP")+clientDoc("ledger", "frontend"))
 	a.Pod(t, mesh.PodConfig{App: "ledger"})
 	a.Pod(t, mesh.PodConfig{App: "server", Ports: ports})
 	frontend, batch := b.Pod(t, mesh.PodConfig{App: "frontend"}), b.Pod(t, mesh.PodConfig{App: "batch"})
@@ -174,7 +174,7 @@ func TestWhy(t *testing.T) {
 		routeOnA, gatewayOnA, policyOnA = "route on edge/a", "gateway on edge/a", "policy on edge/a"
 	)
 
-	// A refusal means nothing before the proxies have their configuration.
+	// A rejection means nothing before the proxies have their configuration.
 	orders := get(frontend, "orders")
 	orders.await(t, m, isAllowed)
 	question{frontend, "items", "GET", "/items/1"}.await(t, m, isAllowed)
@@ -187,7 +187,7 @@ func TestWhy(t *testing.T) {
 		failure{"a method outside the access points", &question{frontend, "items", "POST", "/items/1"}, isRefused(403, response.CauseNoAccessPoint, policyOnA), "POST", nil},
 		failure{
 			"a DENY access point", &question{frontend, "admin", "POST", "/reset"}, isRefused(403, response.CauseDenied, policyOnA),
-			"no-reset", remove(inboundPath("admin") + "/clients/frontend/access-points/no-reset"),
+			"no-reset", remove(servicePath("admin") + "/clients/frontend/access-points/no-reset"),
 		},
 		failure{"a raw DENY policy", &question{frontend, "raw", "GET", "/export"}, isRefused(403, response.CauseRawPolicy, policyOnA), "no-export", remove(rawPolicy)},
 		failure{
@@ -195,7 +195,7 @@ func TestWhy(t *testing.T) {
 			outcome{403, response.VerdictUnknown, response.CauseNeedsToken, policyOnA},
 			"login", apply(accessPointDoc("account", "frontend", "read", readAll)),
 		},
-		failure{"an injected abort", get(frontend, "broken"), isRefused(418, response.CauseAborted, routeOnB), "chaos", remove(inboundPath("broken") + "/routing-rules/chaos")},
+		failure{"an injected abort", get(frontend, "broken"), isRefused(418, response.CauseAborted, routeOnB), "chaos", remove(servicePath("broken") + "/routing-rules/chaos")},
 		failure{"a service out of scope", get(frontend, "local"), isRefused(mesh.NoAnswer, response.CauseOutOfScope, routeOnB), "scope", apply(service("local", "scope: fleet"))},
 	)
 	// The documents have revoked nothing, and have granted no more than the calls.
@@ -222,7 +222,7 @@ func TestWhy(t *testing.T) {
 
 	reconnect := a.Disconnect(t)
 	m.Apply(t, clientDoc("items", "batch"))
-	m.Hub.Delete(t, mesh.Expand(t, inboundPath("orders")+"/clients/legacy"))
+	m.Hub.Delete(t, mesh.Expand(t, servicePath("orders")+"/clients/legacy"))
 	if e := fromLegacy.await(t, m, outcome{http.StatusOK, response.VerdictAllowed, response.CauseOutdated, ""}); e.Pending == nil || e.Pending.Cause != response.CauseNotAClient {
 		t.Errorf("the answer does not announce the revocation: %+v", e.Pending)
 	}

@@ -22,7 +22,7 @@ type Match struct {
 	Headers     map[string]StringMatch `json:"headers,omitempty"`
 	QueryParams map[string]StringMatch `json:"queryParams,omitempty"`
 	Methods     []string               `json:"methods,omitempty"`
-	Clients     []string               `json:"clients,omitempty"` // names of clients of the inbound
+	Clients     []string               `json:"clients,omitempty"` // names of clients of the service
 }
 
 // Validate adds everything that is wrong with it.

@@ -132,7 +132,7 @@ func (r *Resolver) Parse(args []string) (references []document.Reference, err er
 				return nil, Usagef("%w", err)
 			}
 			references = append(references, r.Reference(k, document.FullName(p)))
-		case nounErr == nil && (hasSlash || noun.Kind == intent.KindAgentAuthority):
+		case nounErr == nil && (hasSlash || noun.Kind == intent.KindAgentCA):
 			references = append(references, r.Reference(noun.Kind, name))
 		case nounErr == nil && i == len(args)-1:
 			return nil, Usagef("the name of the %s is missing: `meshwright get %s` lists them", noun.Singular, noun.Plural)

@@ -129,10 +129,10 @@ func (i *importCommand) run(ctx context.Context) error {
 
 // propose writes the intents that say the same as some of the objects, or says that there are any.
 func (i *importCommand) propose() error {
-	proposals := i.cluster.Propose(i.plan)
+	suggestions := i.cluster.Suggest(i.plan)
 	var intents []document.Object
 	isProposed := map[*unstructured.Unstructured]bool{}
-	for _, p := range proposals {
+	for _, p := range suggestions {
 		for _, o := range p.Objects {
 			isProposed[o] = true
 		}
@@ -206,7 +206,7 @@ func (i *importCommand) store(ctx context.Context, parents []client.Operation, i
 		if refused := refusedItem(err, len(parents)); refused >= 0 {
 			var problem *client.Problem
 			errors.As(err, &problem)
-			items[refused].Decision, items[refused].Reason = importer.Refuse, describeRefusal(problem)
+			items[refused].Decision, items[refused].Reason = importer.Refuse, describeRejection(problem)
 			items = append(items[:refused:refused], items[refused+1:]...)
 			continue
 		}
@@ -247,8 +247,8 @@ func refusedItem(err error, parents int) int {
 	return n - parents
 }
 
-// describeRefusal returns the violations of the first rejected operation.
-func describeRefusal(p *client.Problem) string {
+// describeRejection returns the violations of the first rejected operation.
+func describeRejection(p *client.Problem) string {
 	operation := func(field string) string { return strings.Join(strings.SplitN(field, "/", 4)[:3], "/") }
 	var out []string
 	for _, v := range p.Errors {

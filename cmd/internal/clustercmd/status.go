@@ -172,7 +172,7 @@ func writeAgent(w io.Writer, r *response.AgentStatus) {
 	}
 }
 
-func writeSurplus(w io.Writer, r *response.AgentStatus) {
+func writeExtraneous(w io.Writer, r *response.AgentStatus) {
 	if r == nil || len(r.SurplusObjects) == 0 {
 		return
 	}
@@ -242,7 +242,7 @@ func writeClusterStatus(w io.Writer, s *response.ClusterStatus) {
 	if len(s.IgnoredFields) > 0 {
 		fmt.Fprintf(w, "\nIgnored fields from the installer: %s\n", strings.Join(s.IgnoredFields, ", "))
 	}
-	writeSurplus(w, s.Agent)
+	writeExtraneous(w, s.Agent)
 	writePending(w, s.Pending)
 	writeDNSNames(w, s.DNSNames)
 	if len(s.Findings) > 0 {

@@ -2,7 +2,7 @@
 // those of EMCO's emcoctl. A file is a YAML stream or JSON, and may be a template.
 //
 // Each document becomes the paths and bodies of REST objects, which keep their places
-// in the file, so that a refusal can name the line.
+// in the file, so that a rejection can name the line.
 package documents
 
 import (

@@ -46,7 +46,7 @@ func (d *Documents) addEMCO(place Place, fields map[string]any) error {
 	doc := Document{Action: Put, Path: path, Place: place}
 	spec, _ := fields["spec"].(map[string]any)
 	switch {
-	case path.Kind() == intent.KindInbound && spec["edgeCNF"] != nil:
+	case path.Kind() == intent.KindService && spec["edgeCNF"] != nil:
 		d.skip(place, anchor, metadata, fmt.Sprintf("its calls go through an SD-WAN (edgeCNF %v), which Meshwright does not configure", spec["edgeCNF"]))
 		d.Skipped[len(d.Skipped)-1].path = path
 		return nil

@@ -24,7 +24,7 @@ func IsCollection(path string) bool { return IsObject(path + "/x") }
 // it need not be legal.
 func IsObject(path string) bool {
 	segments := strings.Split(strings.Trim(path, "/"), "/")
-	for _, kind := range slices.Concat(intent.Kinds, []intent.Kind{intent.KindAgentAuthority, intent.KindAgent}) {
+	for _, kind := range slices.Concat(intent.Kinds, []intent.Kind{intent.KindAgentCA, intent.KindAgent}) {
 		template := strings.Split(strings.Trim(kind.Template(), "/"), "/")
 		if len(template) != len(segments) {
 			continue

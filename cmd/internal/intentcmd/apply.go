@@ -145,11 +145,11 @@ func (a *applier) apply(ctx context.Context, docs []documents.Document) error {
 	return err
 }
 
-// explainMissingGroup replaces the refusal of an implied traffic group, which the user has not written, with
+// explainMissingGroup replaces the rejection of an implied traffic group, which the user has not written, with
 // its cause. It returns other errors as they are.
-func (a *applier) explainMissingGroup(ctx context.Context, docs []documents.Document, refusal error) error {
-	if !client.IsNotFound(refusal) {
-		return refusal
+func (a *applier) explainMissingGroup(ctx context.Context, docs []documents.Document, rejection error) error {
+	if !client.IsNotFound(rejection) {
+		return rejection
 	}
 	isKnown := map[intent.Path]bool{}
 	for _, d := range sortParentsFirst(docs) {
@@ -162,7 +162,7 @@ func (a *applier) explainMissingGroup(ctx context.Context, docs []documents.Docu
 		}
 		isKnown[d.Path] = true
 	}
-	return refusal
+	return rejection
 }
 
 // wasOvertaken reports whether a traffic group exists by now that the operations create. Writers of

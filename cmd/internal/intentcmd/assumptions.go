@@ -303,7 +303,7 @@ func withoutFingerprint(d documents.Document) (body json.RawMessage, hasFingerpr
 	if key, _ := fields[place[len(place)-1]].(string); !strings.HasPrefix(key, "sha256:") {
 		return nil, false
 	}
-	if d.Path.Kind() == intent.KindAgentAuthority {
+	if d.Path.Kind() == intent.KindAgentCA {
 		return nil, true
 	}
 	maps.DeleteFunc(fields, func(name string, _ any) bool {

@@ -55,7 +55,7 @@ func (c *comparison) print(ctx context.Context, w io.Writer) (differs bool, err 
 }
 
 // documentPath returns the path of the object whose document has the one at p.
-func documentPath(p intent.Path) intent.Path { return cmp.Or(p.Inbound(), p) }
+func documentPath(p intent.Path) intent.Path { return cmp.Or(p.Service(), p) }
 
 func groupByDocument(changes []response.ObjectChange) map[intent.Path][]response.ObjectChange {
 	out := map[intent.Path][]response.ObjectChange{}
@@ -82,7 +82,7 @@ func (c *comparison) writeDocuments(ctx context.Context, top intent.Path, change
 	comesOrGoes := func(change response.ObjectChange) bool {
 		return change.Path == top && (change.Before == nil || change.After == nil)
 	}
-	if top.Kind() == intent.KindInbound && !slices.ContainsFunc(changes, comesOrGoes) {
+	if top.Kind() == intent.KindService && !slices.ContainsFunc(changes, comesOrGoes) {
 		stored, err := readWithin(ctx, c.client, top)
 		if err != nil {
 			return "", "", err

@@ -101,7 +101,7 @@ func (d *deleter) listPaths(cmd *cobra.Command, resolver *cli.Resolver, args []s
 
 // hasParts reports whether the objects below an object are parts of its document: those of a service or a client.
 func hasParts(p intent.Path) bool {
-	return p.Kind() == intent.KindInbound || p.Kind() == intent.KindClient
+	return p.Kind() == intent.KindService || p.Kind() == intent.KindClient
 }
 
 // depth counts the segments of a path. A cluster has the fewest.

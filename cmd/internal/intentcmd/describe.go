@@ -26,9 +26,9 @@ which calls, and its routes.
 // partsOf has the kinds that the description of an object lists.
 var partsOf = map[intent.Kind][]intent.Kind{
 	intent.KindProject:      {intent.KindGroup},
-	intent.KindGroup:        {intent.KindInbound, intent.KindOutbound, intent.KindIstioResource},
-	intent.KindTrafficGroup: {intent.KindInbound, intent.KindOutbound, intent.KindIstioResource},
-	intent.KindInbound:      {intent.KindClient, intent.KindRoutingRule},
+	intent.KindGroup:        {intent.KindService, intent.KindExternalService, intent.KindIstioResource},
+	intent.KindTrafficGroup: {intent.KindService, intent.KindExternalService, intent.KindIstioResource},
+	intent.KindService:      {intent.KindClient, intent.KindRoutingRule},
 	intent.KindClient:       {intent.KindAccessPoint},
 }
 
@@ -91,7 +91,7 @@ func readSections(cmd *cobra.Command, c *client.Client, p intent.Path) ([]sectio
 		}
 	}
 	sections = slices.Insert(sections, 0, section{"", func(w io.Writer) { writeFields(w, own, listed) }})
-	if p.Kind() == intent.KindInbound || p.Kind() == intent.KindOutbound {
+	if p.Kind() == intent.KindService || p.Kind() == intent.KindExternalService {
 		sections = append(sections, section{"Who may call", readCallers(ctx, c, p)})
 	}
 	if p.Kind() != intent.KindRoleBinding && p.Kind() != intent.KindLogicalCloud { // these are delivered to no cluster

@@ -204,7 +204,7 @@ func (e *editor) changes(text string) (ops []client.Operation, err error) {
 		return nil, err
 	}
 	isOutside := func(d documents.Document) bool {
-		return d.Path != e.path && (e.path.Inbound() == "" || !d.Path.IsWithin(e.path))
+		return d.Path != e.path && (e.path.Service() == "" || !d.Path.IsWithin(e.path))
 	}
 	if len(edited) == 0 || edited[0].Path != e.path || slices.ContainsFunc(edited, isOutside) {
 		return nil, fmt.Errorf("the file must describe %s, and nothing else", document.Name(e.path))
@@ -238,11 +238,11 @@ func readText(text string) ([]documents.Document, error) {
 	return sortParentsFirst(slices.DeleteFunc(docs.Objects, func(d documents.Document) bool { return d.IsImplied })), err
 }
 
-// explain returns the message for the user about a refusal. If somebody else has changed the
+// explain returns the message for the user about a rejection. If somebody else has changed the
 // object, that is the change, and the next write replaces it.
-func (e *editor) explain(ctx context.Context, refusal error) (string, error) {
-	if !errors.Is(refusal, errChangedMeanwhile) && !client.HasStatus(refusal, http.StatusPreconditionFailed) {
-		return document.Reword(refusal.Error()), nil
+func (e *editor) explain(ctx context.Context, rejection error) (string, error) {
+	if !errors.Is(rejection, errChangedMeanwhile) && !client.HasStatus(rejection, http.StatusPreconditionFailed) {
+		return document.Reword(rejection.Error()), nil
 	}
 	before := e.current
 	if err := e.read(ctx); err != nil {

@@ -76,7 +76,7 @@ func (g *getter) run(cmd *cobra.Command, args []string) error {
 		noun, err := document.ParseNoun(args[0])
 		path := documents.RESTPath(args[0])
 		switch {
-		case err == nil && noun.Kind != intent.KindAgentAuthority:
+		case err == nil && noun.Kind != intent.KindAgentCA:
 			return g.list(cmd, c, noun, "")
 		case documents.IsCollection(path):
 			member, _, err := intent.ParsePath(path + "/x")
@@ -110,7 +110,7 @@ func (g *getter) run(cmd *cobra.Command, args []string) error {
 		return cli.Usagef("give objects of one kind")
 	case kind == intent.KindRollout:
 		return g.printRollouts(cmd, c, paths)
-	case kind == intent.KindAgentAuthority, kind == intent.KindAgent, g.format.isDocument() && documents.IsObject(documents.RESTPath(args[0])):
+	case kind == intent.KindAgentCA, kind == intent.KindAgent, g.format.isDocument() && documents.IsObject(documents.RESTPath(args[0])):
 		return g.printStored(cmd, c, paths)
 	}
 	return g.printNamed(cmd, c, paths)

@@ -55,9 +55,9 @@ type planSection struct {
 // request would keep the comment on an earlier commit.
 func (m *markdownPlan) print(w io.Writer, failure error) error {
 	if failure != nil {
-		refusal := &planSection{title: "Error"}
-		refusal.text.WriteString(document.Reword(failure.Error()))
-		_, _ = io.WriteString(w, formatPlan("**There is no plan, because the dry run has failed.**", refusal)) // the failure matters more
+		rejection := &planSection{title: "Error"}
+		rejection.text.WriteString(document.Reword(failure.Error()))
+		_, _ = io.WriteString(w, formatPlan("**There is no plan, because the dry run has failed.**", rejection)) // the failure matters more
 		return failure
 	}
 	losses, warnings := &planSection{title: "Needs `--confirm`"}, &planSection{title: "Warnings"}

@@ -14,26 +14,26 @@ import (
 )
 
 // memoryStore is a [pipeline.Store] without a log, for one write at a time.
-type memoryStore struct{ set *state.Set }
+type memoryStore struct{ state *state.State }
 
-func (m *memoryStore) Set() *state.Set { return m.set }
+func (m *memoryStore) State() *state.State { return m.state }
 
 func (m *memoryStore) Update(_ context.Context, _ state.Priority, decide state.DecideFunc) (result state.Result, err error) {
-	outcome, err := decide(m.set)
+	outcome, err := decide(m.state)
 	if err != nil || outcome == nil {
 		return result, err
 	}
-	m.set, result, err = m.set.Apply(outcome, outcome.At)
+	m.state, result, err = m.state.Apply(outcome, outcome.At)
 	return result, err
 }
 
 func (m *memoryStore) exists(_ context.Context, p intent.Path) (bool, error) {
-	return m.set.Get(p) != nil, nil
+	return m.state.Get(p) != nil, nil
 }
 
 // submit sends a transaction through the write pipeline as an admin. The error is a [client.Problem].
 func (m *memoryStore) submit(ctx context.Context, t *client.Transaction, dryRun bool) (warnings []string, err error) {
-	parsed, err := intentapi.ParseTransaction(t.Body(), m.set)
+	parsed, err := intentapi.ParseTransaction(t.Body(), m.state)
 	if err != nil {
 		return nil, t.Problem(problem.From(err))
 	}

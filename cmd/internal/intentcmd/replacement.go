@@ -65,9 +65,9 @@ func (r replacements) keepTogether(ops []client.Operation) []client.Operation {
 
 func needsOtherService(op client.Operation) bool {
 	var body struct {
-		Spec struct{ Mirror struct{ Inbound string } }
+		Spec struct{ Mirror struct{ Service string } }
 	}
-	return json.Unmarshal(op.Body, &body) == nil && body.Spec.Mirror.Inbound != ""
+	return json.Unmarshal(op.Body, &body) == nil && body.Spec.Mirror.Service != ""
 }
 
 // readWithin returns a service or client and the objects within it, without their states.

@@ -54,7 +54,7 @@ func (a *applier) omitUnchanged(ctx context.Context, ops []client.Operation) ([]
 // isAlwaysSent reports whether an operation creates or deletes an object, or writes a kind whose
 // changes a dry run may hide from the caller.
 func isAlwaysSent(op client.Operation) bool {
-	adminKinds := []intent.Kind{intent.KindProject, intent.KindRoleBinding, intent.KindAgentAuthority}
+	adminKinds := []intent.Kind{intent.KindProject, intent.KindRoleBinding, intent.KindAgentCA}
 	return op.Method != intent.Put || slices.Contains(adminKinds, intent.Path(op.Path).Kind())
 }
 

@@ -22,11 +22,11 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// maxRefusals bounds how often the documents are applied. A server names only the first conflict of a transaction.
-const maxRefusals = 50
+// maxRejections bounds how often the documents are applied. A server names only the first conflict of a transaction.
+const maxRejections = 50
 
 // A validator has no rules of its own. It sends the transactions of apply to a [memoryStore], and
-// after each refusal sends them again without the refused document.
+// after each rejection sends them again without the refused document.
 type validator struct {
 	validationReport
 	store memoryStore
@@ -38,7 +38,7 @@ type validator struct {
 
 // validate checks documents. readErr names the other documents of the input, which could not be parsed.
 func validate(ctx context.Context, docs []documents.Document, readErr error) (*validationReport, error) {
-	v := &validator{store: memoryStore{state.NewSet()}, isUnread: readErr != nil}
+	v := &validator{store: memoryStore{state.New()}, isUnread: readErr != nil}
 	if v.isUnread {
 		v.errors = strings.Split(readErr.Error(), "\n")
 	}
@@ -53,7 +53,7 @@ func validate(ctx context.Context, docs []documents.Document, readErr error) (*v
 		}
 	}
 	v.objects = len(paths)
-	for range maxRefusals {
+	for range maxRejections {
 		assumed := assume(v.docs, v.refused, v.isUnread)
 		isAccepted, err := v.apply(ctx, assumed)
 		if err != nil {
@@ -67,7 +67,7 @@ func validate(ctx context.Context, docs []documents.Document, readErr error) (*v
 			return &v.validationReport, nil
 		}
 	}
-	v.unchecked = append(v.unchecked, fmt.Sprintf("the conflicts after the first %d, and the warnings", maxRefusals))
+	v.unchecked = append(v.unchecked, fmt.Sprintf("the conflicts after the first %d, and the warnings", maxRejections))
 	return &v.validationReport, nil
 }
 
@@ -84,21 +84,21 @@ func (v *validator) addDocument(ctx context.Context, d documents.Document) error
 		op.Method = intent.Create
 	}
 	_, err := v.store.submit(ctx, client.Transactions([]client.Operation{op})[0], true)
-	refusal, isRefusal := errors.AsType[*client.Problem](err)
+	rejection, isRejection := errors.AsType[*client.Problem](err)
 	switch {
 	case err == nil, client.IsNotFound(err), client.HasStatus(err, http.StatusConflict): // it needs other objects
 		v.docs = append(v.docs, d)
-	case isRefusal && refusal.Status < http.StatusInternalServerError:
-		v.refuse(d, refusal.Detail, refusal.Errors)
+	case isRejection && rejection.Status < http.StatusInternalServerError:
+		v.refuse(d, rejection.Detail, rejection.Errors)
 	default:
 		return err
 	}
 	return nil
 }
 
-// apply writes the documents to an empty store. After a refusal, it takes the refused documents out.
+// apply writes the documents to an empty store. After a rejection, it takes the refused documents out.
 func (v *validator) apply(ctx context.Context, assumed *assumptions) (isAccepted bool, err error) {
-	v.store.set = state.NewSet()
+	v.store.state = state.New()
 	a := applier{replaced: newReplacements(assumed.applicable)}
 	ops, parts, _, err := a.plan(ctx, slices.Concat(assumed.standIns, assumed.applicable), v.store.exists)
 	if err != nil {
@@ -108,8 +108,8 @@ func (v *validator) apply(ctx context.Context, assumed *assumptions) (isAccepted
 	var warnings []string
 	for _, t := range client.Transactions(ops) {
 		more, err := v.store.submit(ctx, t, false)
-		if refusal, ok := errors.AsType[*client.Problem](err); ok && refusal.Status < http.StatusInternalServerError {
-			v.refuseTransaction(refusal, ops[:t.Len()], assumed)
+		if rejection, ok := errors.AsType[*client.Problem](err); ok && rejection.Status < http.StatusInternalServerError {
+			v.refuseTransaction(rejection, ops[:t.Len()], assumed)
 			return false, nil
 		} else if err != nil {
 			return false, err
@@ -120,16 +120,16 @@ func (v *validator) apply(ctx context.Context, assumed *assumptions) (isAccepted
 	return true, nil
 }
 
-// refuseTransaction records the refusal of a transaction. If it names no document, it applies to
+// refuseTransaction records the rejection of a transaction. If it names no document, it applies to
 // all documents.
-func (v *validator) refuseTransaction(refusal *client.Problem, ops []client.Operation, assumed *assumptions) {
+func (v *validator) refuseTransaction(rejection *client.Problem, ops []client.Operation, assumed *assumptions) {
 	indexOf := func(op client.Operation) int {
 		return slices.IndexFunc(v.docs, func(d documents.Document) bool {
 			return string(d.Path)+d.Part == op.Path && bytes.Equal(d.Body, op.Body)
 		})
 	}
 	byOperation := map[int][]field.Violation{}
-	for _, violation := range refusal.Errors {
+	for _, violation := range rejection.Errors {
 		if i, _, ok := splitOperationPointer(violation.Field); ok && i < len(ops) && indexOf(ops[i]) >= 0 {
 			byOperation[i] = append(byOperation[i], violation)
 		}
@@ -151,7 +151,7 @@ func (v *validator) refuseTransaction(refusal *client.Problem, ops []client.Oper
 		}
 	}
 	if len(byOperation) == 0 {
-		v.errors = append(v.errors, refusal.Error())
+		v.errors = append(v.errors, rejection.Error())
 		v.refused, v.docs = append(v.refused, v.docs...), nil
 	}
 }
@@ -226,13 +226,13 @@ func (v *validator) addWarnings(ctx context.Context, assumed *assumptions) error
 			byPath[d.Path] = d
 		}
 	}
-	set := v.store.set
+	st := v.store.state
 	for p, d := range byPath {
-		if o := set.Get(p); o != nil && p.Kind() == intent.KindGroup {
+		if o := st.Get(p); o != nil && p.Kind() == intent.KindGroup {
 			v.checkAccounts(d, o.Spec.(*intent.GroupSpec))
 		}
 	}
-	warnings, unanalyzed, err := lint.FirstWriteWarnings(ctx, set, slices.Sorted(maps.Keys(byPath)))
+	warnings, unanalyzed, err := lint.FirstWriteWarnings(ctx, st, slices.Sorted(maps.Keys(byPath)))
 	if err != nil {
 		return err
 	}
@@ -247,10 +247,10 @@ func (v *validator) addWarnings(ctx context.Context, assumed *assumptions) error
 		}
 		name, pointer, advice := document.Name(w.Intent), "", ""
 		if len(w.Clusters) > 0 {
-			name += " on " + set.DescribeClusters(w.Clusters)
+			name += " on " + st.DescribeClusters(w.Clusters)
 		}
-		if app, group := appOf(set.Get(w.Intent)); app != "" && strings.Contains(w.Message, "app "+app+" ") && set.Get(group) != nil {
-			if placed := placedApps(set.Get(group).Spec.(*intent.GroupSpec)); !slices.Contains(placed, app) {
+		if app, group := appOf(st.Get(w.Intent)); app != "" && strings.Contains(w.Message, "app "+app+" ") && st.Get(group) != nil {
+			if placed := placedApps(st.Get(group).Spec.(*intent.GroupSpec)); !slices.Contains(placed, app) {
 				pointer, advice = "/spec/app", suggest(app, placed, "")
 			}
 		}
@@ -281,9 +281,9 @@ func placedApps(group *intent.GroupSpec) (apps []string) {
 // appOf returns the app of an intent with its group, or "".
 func appOf(o *intent.Object) (app string, group intent.Path) {
 	switch spec := o.Spec.(type) {
-	case *intent.InboundSpec:
+	case *intent.ServiceSpec:
 		return spec.App, o.Path.Group()
-	case *intent.OutboundSpec:
+	case *intent.ExternalServiceSpec:
 		return spec.App, o.Path.Group()
 	case *intent.ClientSpec:
 		return spec.App, intent.ClientGroup(o)

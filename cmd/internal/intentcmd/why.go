@@ -53,7 +53,7 @@ func newWhy(conn *cli.Connection) *cobra.Command {
 		},
 		ValidArgsFunction: func(cmd *cobra.Command, args []string, typed string) ([]string, cobra.ShellCompDirective) {
 			if listsCallers && len(args) == 0 || !listsCallers && len(args) == 1 {
-				return resolver.CompleteNames(intent.KindInbound)(cmd, nil, typed)
+				return resolver.CompleteNames(intent.KindService)(cmd, nil, typed)
 			}
 			return nil, cobra.ShellCompDirectiveNoFileComp
 		},
@@ -110,12 +110,12 @@ func resolveQuestion(ctx context.Context, resolver *cli.Resolver, q *client.Ques
 		}
 		q.Cluster = cluster.ClusterName()
 	}
-	service, err := resolver.Find(ctx, resolver.Reference(intent.KindInbound, q.Service))
+	service, err := resolver.Find(ctx, resolver.Reference(intent.KindService, q.Service))
 	if errors.As(err, new(*cli.AbsentError)) {
 		if strings.Contains(q.Service, ".") && !strings.Contains(q.Service, "/") && q.Client != "" {
 			return nil
 		}
-		if external, other := resolver.Find(ctx, resolver.Reference(intent.KindOutbound, q.Service)); !errors.As(other, new(*cli.AbsentError)) {
+		if external, other := resolver.Find(ctx, resolver.Reference(intent.KindExternalService, q.Service)); !errors.As(other, new(*cli.AbsentError)) {
 			service, err = external, other
 		}
 	}

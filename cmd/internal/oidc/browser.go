@@ -47,7 +47,7 @@ func (p *Provider) SignInWithBrowser(ctx context.Context, show func(url string))
 	case answer.Has("iss") && answer.Get("iss") != p.session.Issuer: // RFC 9207
 		return nil, errors.New("the answer comes from another provider than the one that the server names")
 	case answer.Has("error"):
-		return nil, refusal(answer.Get("error"), answer.Get("error_description"))
+		return nil, rejection(answer.Get("error"), answer.Get("error_description"))
 	}
 	token, err := config.Exchange(withClient(ctx, p.http), answer.Get("code"), oauth2.VerifierOption(verifier))
 	if err != nil {

@@ -117,11 +117,11 @@ func explain(err error) error {
 	case answer.ErrorCode == "":
 		return fmt.Errorf("the provider answered with the status %d", answer.Response.StatusCode)
 	}
-	return refusal(answer.ErrorCode, answer.ErrorDescription)
+	return rejection(answer.ErrorCode, answer.ErrorDescription)
 }
 
-// refusal is the error for an OAuth error response. The quotes keep control characters from the terminal.
-func refusal(code, description string) error {
+// rejection is the error for an OAuth error response. The quotes keep control characters from the terminal.
+func rejection(code, description string) error {
 	if description != "" {
 		code += ": " + description
 	}

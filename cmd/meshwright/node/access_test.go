@@ -18,7 +18,7 @@ import (
 // TestAccess starts a node whose callers need credentials, and calls it as each kind of
 // caller.
 func TestAccess(t *testing.T) {
-	authority, issuer := accesstest.NewAuthority(t), accesstest.NewIssuer(t)
+	authority, issuer := accesstest.NewCA(t), accesstest.NewIssuer(t)
 	c := testConfig(t)
 	c.RESTCert, c.RESTKey = authority.ServerFiles()
 	c.XDSCert, c.XDSKey = c.RESTCert, c.RESTKey
@@ -95,7 +95,7 @@ func parseAudit(t *testing.T, log string) (out []auditEvent) {
 
 // TestCertificateMetrics checks that metrics tell when each certificate expires.
 func TestCertificateMetrics(t *testing.T) {
-	authority := accesstest.NewAuthority(t)
+	authority := accesstest.NewCA(t)
 	c := testConfig(t)
 	c.RESTCert, c.RESTKey = authority.ServerFiles()
 	c.XDSCert, c.XDSKey, c.RaftCert, c.RaftKey, c.RaftCA = c.RESTCert, c.RESTKey, c.RESTCert, c.RESTKey, authority.CAFile

@@ -42,12 +42,12 @@ func (n *Node) writeAcknowledgments(ctx context.Context) {
 	}
 	pending := n.tracker.TakeAcknowledgments()
 	// An agent may have its configuration from a node that is ahead of this one.
-	set := n.store.Set()
-	if slices.ContainsFunc(pending, func(a intent.ClusterStatus) bool { return a.LatestRevision() > set.Revision() }) && n.store.Barrier(ctx) != nil {
+	st := n.store.State()
+	if slices.ContainsFunc(pending, func(a intent.ClusterStatus) bool { return a.LatestRevision() > st.Revision() }) && n.store.Barrier(ctx) != nil {
 		n.tracker.ReturnAcknowledgments(pending)
 		return
 	}
-	pending = n.delivery.Verify(n.store.Set(), pending...)
+	pending = n.delivery.Verify(n.store.State(), pending...)
 	for len(pending) > 0 {
 		batch := nextBatch(pending)
 		command := rules.Command{Kind: rules.Acknowledge, At: time.Now(), Acknowledgments: batch}

@@ -83,13 +83,13 @@ func TestLargeAcknowledgments(t *testing.T) {
 	}
 	wait.True(t, "all facts are stored", func() bool {
 		n.writeAcknowledgments(t.Context())
-		return !slices.ContainsFunc(clusters, func(p intent.Path) bool { return n.store.Set().Facts(p).Facts == nil })
+		return !slices.ContainsFunc(clusters, func(p intent.Path) bool { return n.store.State().Facts(p).Facts == nil })
 	})
 }
 
 // TestAgentConfirmsOnlyWhatWasSent lets an agent report configurations that its cluster never had, and then real ones.
 func TestAgentConfirmsOnlyWhatWasSent(t *testing.T) {
-	servers, c := accesstest.NewAuthority(t), testConfig(t)
+	servers, c := accesstest.NewCA(t), testConfig(t)
 	c.XDSCert, c.XDSKey = servers.ServerFiles()
 	n := start(t, c)
 	putFirstEntry(t, n, "one")
@@ -98,9 +98,9 @@ func TestAgentConfirmsOnlyWhatWasSent(t *testing.T) {
 		t.Fatalf("join: %s", answer)
 	}
 	current := func() (intent.Revision, string, string) {
-		set := n.store.Set()
-		summary := n.snapshots.Build(set, clusterURL).Summary()
-		return set.Revision(), summary.XDSHash(), summary.Version(func(*resource.Type) bool { return true })
+		st := n.store.State()
+		summary := n.snapshots.Build(st, clusterURL).Summary()
+		return st.Revision(), summary.XDSHash(), summary.Version(func(*resource.Type) bool { return true })
 	}
 	was, oldHash, oldBundle := current()
 	putEntry(t, n, "two")
@@ -124,13 +124,13 @@ func TestAgentConfirmsOnlyWhatWasSent(t *testing.T) {
 		}); err != nil {
 			t.Fatal(err)
 		}
-		var set *state.Set
+		var st *state.State
 		wait.True(t, "the report of "+test.name+" is stored", func() bool {
 			n.writeAcknowledgments(t.Context())
-			set = n.store.Set()
-			return set.AgentStatus(clusterURL).Version == test.hash && set.InstallerStatus(clusterURL).Version == test.bundle
+			st = n.store.State()
+			return st.AgentStatus(clusterURL).Version == test.hash && st.InstallerStatus(clusterURL).Version == test.bundle
 		})
-		got := []intent.Revision{set.AgentStatus(clusterURL).Revision, set.InstallerStatus(clusterURL).Revision, set.ConfirmedSnapshot(clusterURL).Revision}
+		got := []intent.Revision{st.AgentStatus(clusterURL).Revision, st.InstallerStatus(clusterURL).Revision, st.AcknowledgedSnapshot(clusterURL).Revision}
 		if want := []intent.Revision{test.want, test.want, test.confirmed}; !slices.Equal(got, want) {
 			t.Errorf("after a report of %s, the agent, its bundle and the snapshot are at %v, want %v", test.name, got, want)
 		}

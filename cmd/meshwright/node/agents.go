@@ -25,16 +25,16 @@ func (n *Node) newEnrollment(context.Context) error {
 // serveAgents makes the xDS server a hub.
 func (n *Node) serveAgents(c *server.Config) {
 	c.Checkpoints = &checkpoint.Issuer{Store: n.store, Authorities: &n.authorities, Now: time.Now}
-	c.AgentAuthority, c.Degraded = n.agentAuthority, n.store.Degraded
+	c.AgentCA, c.Degraded = n.agentCA, n.store.Degraded
 	c.RegisterServices = func(r grpc.ServiceRegistrar) {
 		agentpb.RegisterEnrollmentServer(r, n.enrollment)
 		agentpb.RegisterReportsServer(r, n.xds)
 	}
 }
 
-// agentAuthority returns the current agent authority, or nil if the store has none.
-func (n *Node) agentAuthority() *access.Authority {
-	authority, err := n.authorities.Authority(n.store.Set())
+// agentCA returns the current agent authority, or nil if the store has none.
+func (n *Node) agentCA() *access.CA {
+	authority, err := n.authorities.CA(n.store.State())
 	if err != nil {
 		n.log.Error("agents are not served", "error", err)
 	}

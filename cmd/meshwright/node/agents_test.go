@@ -33,12 +33,12 @@ import (
 // edge is an agent in the cluster a.
 type edge struct {
 	t           *testing.T
-	servers     *accesstest.Authority
+	servers     *accesstest.CA
 	key         *ecdsa.PrivateKey
 	certificate [][]byte // empty before the agent has joined
 }
 
-func newEdge(t *testing.T, servers *accesstest.Authority) *edge {
+func newEdge(t *testing.T, servers *accesstest.CA) *edge {
 	return &edge{t: t, servers: servers, key: accesstest.NewKey(t)}
 }
 
@@ -97,7 +97,7 @@ func joinToken(t *testing.T, n *Node) string {
 
 // TestAgent lets an agent join, quarantines its cluster, lets it join again, and deletes its cluster.
 func TestAgent(t *testing.T) {
-	servers := accesstest.NewAuthority(t)
+	servers := accesstest.NewCA(t)
 	c, log := testConfig(t), &process.Log{}
 	c.XDSCert, c.XDSKey = servers.ServerFiles()
 	c.XDSTLSAddr, c.LogOutput = "0.0.0.0:0", log // which others can reach, so that the server serves only clients with credentials
@@ -153,7 +153,7 @@ func TestAgent(t *testing.T) {
 
 // TestAgentProgram runs the program itself, which joins and then keeps its certificate.
 func TestAgentProgram(t *testing.T) {
-	servers := accesstest.NewAuthority(t)
+	servers := accesstest.NewCA(t)
 	c := testConfig(t)
 	c.XDSCert, c.XDSKey = servers.ServerFiles()
 	n := start(t, c)
@@ -178,7 +178,7 @@ func TestAgentProgram(t *testing.T) {
 // TestRefusedStream checks that the status says why the hub does not serve an agent whose
 // certificate is good, until it does.
 func TestRefusedStream(t *testing.T) {
-	servers := accesstest.NewAuthority(t)
+	servers := accesstest.NewCA(t)
 	c := testConfig(t)
 	c.XDSCert, c.XDSKey = servers.ServerFiles()
 	c.MaxStreams = 1
@@ -215,7 +215,7 @@ func TestRefusedStream(t *testing.T) {
 // TestAgentOfSeveralHubs lets two agents join with one token at different nodes, and revokes
 // the winner at a third one.
 func TestAgentOfSeveralHubs(t *testing.T) {
-	servers := accesstest.NewAuthority(t)
+	servers := accesstest.NewCA(t)
 	nodes := threeNodesOf(t, servers)
 	putCluster(t, nodes[0])
 	token := joinToken(t, nodes[0])
@@ -250,7 +250,7 @@ func TestAgentOfSeveralHubs(t *testing.T) {
 // TestAgentReport checks that the status of a cluster shows its agent's report, also
 // after a restart, and that no other client can report on it.
 func TestAgentReport(t *testing.T) {
-	servers := accesstest.NewAuthority(t)
+	servers := accesstest.NewCA(t)
 	c := testConfig(t)
 	c.XDSCert, c.XDSKey = servers.ServerFiles()
 	n := start(t, c)
@@ -304,7 +304,7 @@ func TestAgentReport(t *testing.T) {
 // startWithAgent starts a node, and returns a stranger and an agent that has joined.
 func startWithAgent(t *testing.T) (n *Node, stranger, joined *edge) {
 	t.Helper()
-	servers, c := accesstest.NewAuthority(t), testConfig(t)
+	servers, c := accesstest.NewCA(t), testConfig(t)
 	c.XDSCert, c.XDSKey = servers.ServerFiles()
 	n = start(t, c)
 	putCluster(t, n)

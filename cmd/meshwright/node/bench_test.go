@@ -66,11 +66,11 @@ func BenchmarkBackup(b *testing.B) {
 			if encrypted {
 				rc.EncryptionKeyFile = accesstest.KeyringFile(b, accesstest.NewEncryptionKey())
 			}
-			store, set := openReadyStore(b, Config{DataDir: b.TempDir()}, rc), newIntentSet(b, 100_000)
+			store, st := openReadyStore(b, Config{DataDir: b.TempDir()}, rc), newIntentState(b, 100_000)
 			size, before := &counting{}, metricstest.CPUTime(b)
 			for b.Loop() {
 				size.n = 0
-				if err := store.WriteBackup(b.Context(), size, set); err != nil {
+				if err := store.WriteBackup(b.Context(), size, st); err != nil {
 					b.Fatal(err)
 				}
 			}
@@ -90,7 +90,7 @@ func (c *counting) Write(p []byte) (int, error) { c.n += len(p); return len(p), 
 // BenchmarkRestore restores a backup of 100,000 intents into an empty store, with and
 // without other writes at the same time.
 func BenchmarkRestore(b *testing.B) {
-	set := newIntentSet(b, 100_000)
+	st := newIntentState(b, 100_000)
 	for _, writing := range []bool{false, true} {
 		b.Run(fmt.Sprintf("writing=%t", writing), func(b *testing.B) {
 			var longest, used time.Duration
@@ -98,7 +98,7 @@ func BenchmarkRestore(b *testing.B) {
 				b.StopTimer()
 				store := openReadyStore(b, Config{DataDir: b.TempDir()}, raftstore.DefaultConfig())
 				var file bytes.Buffer
-				if err := store.WriteBackup(b.Context(), &file, set); err != nil {
+				if err := store.WriteBackup(b.Context(), &file, st); err != nil {
 					b.Fatal(err)
 				}
 				backup, err := store.ReadBackup(&file)
@@ -180,7 +180,7 @@ func openReadyStore(b *testing.B, c Config, rc raftstore.Config) *raftstore.Stor
 // fillStore restores a made-up backup with n intents, and waits for a snapshot of it.
 func fillStore(b *testing.B, c Config, n int) {
 	store := openReadyStore(b, c, raftstore.DefaultConfig())
-	if _, err := rules.Commit(b.Context(), store, rules.Command{Kind: rules.Restore, At: time.Now(), Backup: newIntentSet(b, n)}); err != nil {
+	if _, err := rules.Commit(b.Context(), store, rules.Command{Kind: rules.Restore, At: time.Now(), Backup: newIntentState(b, n)}); err != nil {
 		b.Fatal(err)
 	}
 	if err := store.Close(); err != nil {
@@ -200,23 +200,23 @@ func fillStore(b *testing.B, c Config, n int) {
 	}
 }
 
-// newIntentSet returns a Set of n intents: services, their clients and access points in
+// newIntentState returns a State of n intents: services, their clients and access points in
 // equal numbers.
-func newIntentSet(b *testing.B, n int) *state.Set {
-	set, err := state.FromRecords(serviceRecords(n / 3))
+func newIntentState(b *testing.B, n int) *state.State {
+	st, err := state.FromRecords(serviceRecords(n / 3))
 	if err != nil {
 		b.Fatal(err)
 	}
-	return set
+	return st
 }
 
-// serviceRecords yields the records of a Set with n services, a hundred in each group,
+// serviceRecords yields the records of a State with n services, a hundred in each group,
 // on ten clusters.
 func serviceRecords(n int) func(yield func(state.Record, error) bool) {
 	group := func(i int) intent.Path {
 		return intent.Path(fmt.Sprintf("/v2/projects/p/composite-apps/a/v1/deployment-intent-groups/group-%d", i))
 	}
-	inbound := func(i int) intent.Path {
+	service := func(i int) intent.Path {
 		return group(i/100) + intent.Path(fmt.Sprintf("/traffic-group-intents/t/inbound-intents/service-%d", i))
 	}
 	return func(yield func(state.Record, error) bool) {
@@ -227,7 +227,7 @@ func serviceRecords(n int) func(yield func(state.Record, error) bool) {
 			o.Normalize()
 			yield(state.Record{Object: &state.StoredObject{Path: path, Body: o}}, nil)
 		}
-		for r := range state.NewSet().Records() {
+		for r := range state.New().Records() {
 			if r.Header != nil {
 				r.Header.Revision = 1
 				yield(r, nil)
@@ -245,13 +245,13 @@ func serviceRecords(n int) func(yield func(state.Record, error) bool) {
 			add(group(i)+"/traffic-group-intents/t", &intent.TrafficGroupSpec{})
 		}
 		for i := range n {
-			add(inbound(i), &intent.InboundSpec{App: "cart", AppLabel: fmt.Sprint("app=service-", i), ServiceName: fmt.Sprint("service-", i), Port: 8080, Protocol: "HTTP"})
+			add(service(i), &intent.ServiceSpec{App: "cart", AppLabel: fmt.Sprint("app=service-", i), ServiceName: fmt.Sprint("service-", i), Port: 8080, Protocol: "HTTP"})
 		}
 		for i := range n {
-			add(inbound(i)+"/clients/front", &intent.ClientSpec{App: "front", AppLabel: "app=front", Namespaces: []string{"front"}, CIDRs: []string{}, ServiceAccount: "front"})
+			add(service(i)+"/clients/front", &intent.ClientSpec{App: "front", AppLabel: "app=front", Namespaces: []string{"front"}, CIDRs: []string{}, ServiceAccount: "front"})
 		}
 		for i := range n {
-			add(inbound(i)+"/clients/front/access-points/read", &intent.AccessPointSpec{Action: intent.Allow, URL: []string{"/api/*"}, Access: []string{"GET"}})
+			add(service(i)+"/clients/front/access-points/read", &intent.AccessPointSpec{Action: intent.Allow, URL: []string{"/api/*"}, Access: []string{"GET"}})
 		}
 		for i := range n {
 			four, six := [4]byte{}, [16]byte{0x20, 1, 0, 2}

@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/meshwright/meshwright/clusters/retention"
+	"github.com/meshwright/meshwright/clusters/draining"
 	"github.com/meshwright/meshwright/clusters/rollout"
 	"github.com/meshwright/meshwright/internal/lifecycle"
 	"github.com/meshwright/meshwright/raftstore"
@@ -56,7 +56,7 @@ func (n *Node) runComponents(ctx context.Context) error {
 		return fmt.Errorf("--prometheus-url: %w", err)
 	}
 	n.runWhileLeader(ctx, "rollout", rollouts.Run)
-	n.runWhileLeader(ctx, "retention", retention.NewController(retention.Config{
+	n.runWhileLeader(ctx, "retention", draining.NewController(draining.Config{
 		Store: n.store, Delivery: n.delivery, Logger: n.componentLogger("retention"), Delay: acknowledgmentInterval,
 	}).Run)
 	n.run(ctx, "snapshot", n.snapshots.Run)

@@ -133,11 +133,11 @@ func TestGenerator(t *testing.T) {
 	istiod.waitFor("own", "one", "own", "two")
 
 	// The same answer changes nothing in the store.
-	before, asked := n.store.Set().Revision(), g.asked.Load()
+	before, asked := n.store.State().Revision(), g.asked.Load()
 	mustCall(t, n, 200, "PUT", groupURL, `{"metadata":{"name":"g"},"spec":{"namespace":"shop"}}`)
 	wait.True(t, "the generator is asked again", func() bool { return g.asked.Load() != asked })
 	mustCall(t, n, 200, "PUT", tgURL, `{"metadata":{"name":"t","description":"x"}}`)
-	if after := n.store.Set().Revision(); after != before+2 {
+	if after := n.store.State().Revision(); after != before+2 {
 		t.Errorf("two writes of intents took the store from revision %d to %d", before, after)
 	}
 
@@ -303,7 +303,7 @@ func TestGeneratorAfterLeaderChange(t *testing.T) {
 // can read the key.
 func TestGeneratorOverTLS(t *testing.T) {
 	n, istiod := startWithEntry(t, testConfig(t), "own")
-	authority := accesstest.NewAuthority(t)
+	authority := accesstest.NewCA(t)
 	g := startGenerator(t, 0, entries("one"), grpc.Creds(credentials.NewTLS(&tls.Config{
 		Certificates: []tls.Certificate{authority.ServerCertificate()}, ClientAuth: tls.RequireAndVerifyClientCert, ClientCAs: authority.Pool,
 	})))

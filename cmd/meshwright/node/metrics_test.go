@@ -15,7 +15,7 @@ import (
 // startWithTraffic starts a node that has done everything that metrics count.
 func startWithTraffic(t *testing.T) *Node {
 	t.Helper()
-	authority := accesstest.NewAuthority(t)
+	authority := accesstest.NewCA(t)
 	c := testConfig(t)
 	c.XDSCert, c.XDSKey = authority.ServerFiles()
 	c.RaftCert, c.RaftKey, c.RaftCA = c.XDSCert, c.XDSKey, authority.CAFile

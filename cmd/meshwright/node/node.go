@@ -59,7 +59,7 @@ type Node struct {
 	dns           *dnsupdate.Updater
 	generators    *plugin.Updater
 	authenticator *access.Authenticator
-	authorities   access.AuthorityCache
+	authorities   access.CACache
 	enrollment    *enrollment.Server
 	xds           *server.Server
 	reporter      *lifecycle.Reporter

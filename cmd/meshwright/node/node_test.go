@@ -143,11 +143,11 @@ func entryBody(name string) string {
 // threeNodes starts nodes that bootstrap a store together, over mutual TLS.
 func threeNodes(t *testing.T) []*Node {
 	t.Helper()
-	return threeNodesOf(t, accesstest.NewAuthority(t))
+	return threeNodesOf(t, accesstest.NewCA(t))
 }
 
 // threeNodesOf is threeNodes with certificates of an authority.
-func threeNodesOf(t *testing.T, authority *accesstest.Authority) []*Node {
+func threeNodesOf(t *testing.T, authority *accesstest.CA) []*Node {
 	t.Helper()
 	cert, key := authority.ServerFiles()
 	var configs []Config

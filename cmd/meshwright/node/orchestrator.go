@@ -23,7 +23,7 @@ func (n *Node) newReporter(context.Context) error {
 	n.reporter = lifecycle.New(lifecycle.Config{
 		Observers: observers, Member: n.store.Address(),
 		Generators: n.generatorNames,
-		Revision:   func() uint64 { return uint64(n.store.Set().Revision()) },
+		Revision:   func() uint64 { return uint64(n.store.State().Revision()) },
 		Logger:     n.componentLogger("orchestrator"), Registerer: n.registry, StopTimeout: requestGrace,
 	})
 	return nil
@@ -32,7 +32,7 @@ func (n *Node) newReporter(context.Context) error {
 // generatorNames returns the generators that are built in, and those that are registered.
 func (n *Node) generatorNames() []string {
 	names := []string{"istio", "kubernetes"}
-	for o := range n.store.Set().List(intent.KindGenerator, "") {
+	for o := range n.store.State().List(intent.KindGenerator, "") {
 		names = append(names, o.Metadata.Name)
 	}
 	return names

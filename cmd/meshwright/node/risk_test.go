@@ -17,8 +17,8 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/xdstest"
 )
 
-// TestEachRefusalNamesItsRisk checks that the risk in a refusal lifts it, and that all others together do not.
-func TestEachRefusalNamesItsRisk(t *testing.T) {
+// TestEachRejectionNamesItsRisk checks that the risk in a rejection lifts it, and that all others together do not.
+func TestEachRejectionNamesItsRisk(t *testing.T) {
 	authenticate := func(c *Config) { c.OIDCIssuer, c.OIDCAudience = "https://login.example", "a" }
 	for _, test := range []struct {
 		risk   string
@@ -94,9 +94,9 @@ func TestLocalUserCannotBecomeAdmin(t *testing.T) {
 	own, log := testConfig(t), &process.Log{}
 	own.Join, own.LogOutput = c.RaftAddr, log
 	intruder := launch(t, own)
-	const refusal = "this node authenticates REST callers, so it takes no other nodes without certificates: " +
+	const rejection = "this node authenticates REST callers, so it takes no other nodes without certificates: " +
 		"give --raft-cert, --raft-key and --raft-ca, or accept the risk with --insecure unauthenticated-raft"
-	wait.ForText(t, wait.Limit, refusal, log.String)
+	wait.ForText(t, wait.Limit, rejection, log.String)
 
 	// A program of the user's own need not ask for the status first, and may know the store's id.
 	var http2 http.Protocols
@@ -105,8 +105,8 @@ func TestLocalUserCannotBecomeAdmin(t *testing.T) {
 	t.Cleanup(client.CloseIdleConnections)
 	for _, request := range []string{"POST /proposals", "POST /members", "POST /promises", "POST /removed", "POST /queries/clusters", "GET /raft"} {
 		method, path, _ := strings.Cut(request, " ")
-		got := process.MustSend(t, client, method, "http://"+c.RaftAddr+path, "", "Meshwright-Protocol: 3", "Meshwright-Store: "+n.store.Set().StoreID())
-		if got.Status != http.StatusForbidden || got.Body != refusal+"\n" {
+		got := process.MustSend(t, client, method, "http://"+c.RaftAddr+path, "", "Meshwright-Protocol: 3", "Meshwright-Store: "+n.store.State().StoreID())
+		if got.Status != http.StatusForbidden || got.Body != rejection+"\n" {
 			t.Errorf("%s: %d %s", request, got.Status, got.Body)
 		}
 	}
@@ -128,7 +128,7 @@ func TestLocalUserCannotBecomeAdmin(t *testing.T) {
 
 	// The first node of a store needs no --join, so only its data tells that it has other members.
 	_, err := Start(t.Context(), c)
-	if got, want := fmt.Sprint(err), "open store: the store has other members, and "+refusal; got != want {
+	if got, want := fmt.Sprint(err), "open store: the store has other members, and "+rejection; got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
 }

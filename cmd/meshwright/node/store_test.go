@@ -55,7 +55,7 @@ func TestRestoreWithClients(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer resp.Body.Close()
-	mustCall(t, n, 200, "POST", "/v2/backup?confirm=true&store="+n.store.Set().StoreID(), backup)
+	mustCall(t, n, 200, "POST", "/v2/backup?confirm=true&store="+n.store.State().StoreID(), backup)
 	edge.waitFor("one", "one")
 	putEntry(t, n, "three")
 	edge.waitFor("one", "one", "three")
@@ -78,7 +78,7 @@ func TestRestoreWithClients(t *testing.T) {
 // directory, backups and log. Without an EncryptionKeyFile it must be there: this shows
 // that the search finds keys.
 func TestPrivateKeyIsEncrypted(t *testing.T) {
-	certFile, privateKeyFile := accesstest.NewAuthority(t).ServerFiles() // a random key, which compression does not hide
+	certFile, privateKeyFile := accesstest.NewCA(t).ServerFiles() // a random key, which compression does not hide
 	text := testfile.Read(t, privateKeyFile)
 	certificate, key := inBase64(t, certFile), inBase64(t, privateKeyFile)
 	secrets := []string{key[100:140], strings.Split(text, "\n")[1]} // as it is sent, and as it is in the file

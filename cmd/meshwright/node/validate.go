@@ -220,9 +220,9 @@ func (c Config) settings() (intent.Settings, error) {
 		return p.Masked()
 	}
 	s := intent.Settings{HostSuffix: c.HostSuffix, VIPv4: parse("vip-v4", c.VIPv4), VIPv6: parse("vip-v6", c.VIPv6)}
-	var refusal *intent.Error
-	if len(v) == 0 && errors.As(s.WithDefaults(intent.DefaultSettings()).Validate(), &refusal) {
-		for _, violation := range refusal.Violations {
+	var rejection *intent.Error
+	if len(v) == 0 && errors.As(s.WithDefaults(intent.DefaultSettings()).Validate(), &rejection) {
+		for _, violation := range rejection.Violations {
 			v.add(settingFlags[violation.Field], "%s", violation.Message)
 		}
 	}

@@ -116,8 +116,8 @@ func (w *world) submit(title string, next intents, strategy string) bool {
 		title += " in waves " + strategy
 	}
 	a := h.send("POST", "/v2/transactions?"+query.Encode(), h.transaction(wr))
-	var refusal problem.Problem
-	if a.status == http.StatusConflict && json.Unmarshal(a.body, &refusal) == nil && refusal.Type == problem.UnconfirmedType {
+	var rejection problem.Problem
+	if a.status == http.StatusConflict && json.Unmarshal(a.body, &rejection) == nil && rejection.Type == problem.UnconfirmedType {
 		w.count("outcome: the guard asks for a confirmation")
 		query.Set("confirm", "true")
 		a = h.send("POST", "/v2/transactions?"+query.Encode(), h.transaction(wr))

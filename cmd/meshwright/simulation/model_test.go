@@ -81,9 +81,9 @@ func (in intents) allows(edge int, enforced rules, served placement) bool {
 	return maps.Equal(enforced, wanted)
 }
 
-// retentionChanges returns the changes that need no write: an edge that has run an app, and no longer does, may
+// drainingRouteChanges returns the changes that need no write: an edge that has run an app, and no longer does, may
 // get or lose the app's current rules at any time.
-func (in intents) retentionChanges(served placement) []change {
+func (in intents) drainingRouteChanges(served placement) []change {
 	retained := intents{in.rules, in.placement.union(served)}
 	return slices.Concat(changesBetween(in, retained), changesBetween(retained, in))
 }
@@ -187,7 +187,7 @@ type store struct {
 	origin   *moment // the start of the timeline; origins form a tree of their own
 
 	served   placement // has each edge that has ever run an app
-	retained []change  // the retentionChanges of the last moment, which may coincide with the next write
+	retained []change  // the drainingRouteChanges of the last moment, which may coincide with the next write
 
 	// These decide which certificates the hub must accept.
 	authorities  uint64    // has a bit for each agent authority
@@ -220,7 +220,7 @@ func (s *store) advance(changes ...change) {
 		s.served = s.served.union(v.placement)
 	}
 	for _, v := range s.versions() {
-		s.retained = append(s.retained, v.retentionChanges(s.served)...)
+		s.retained = append(s.retained, v.drainingRouteChanges(s.served)...)
 	}
 	s.now = &moment{s.now, append(changes, s.retained...)}
 }

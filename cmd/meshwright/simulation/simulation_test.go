@@ -178,5 +178,5 @@ func writeCertificate(t *testing.T) (certFile, keyFile string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return accesstest.NewAuthority(t).WriteFiles(tls.Certificate{Certificate: [][]byte{der}, PrivateKey: key})
+	return accesstest.NewCA(t).WriteFiles(tls.Certificate{Certificate: [][]byte{der}, PrivateKey: key})
 }

@@ -16,7 +16,7 @@ import (
 )
 
 // A placementFunc returns the placements that a group should have. stored is nil if the group does not exist.
-type placementFunc func(set *state.Set, group intent.Path, stored *intent.GroupSpec) ([]intent.Placement, error)
+type placementFunc func(st *state.State, group intent.Path, stored *intent.GroupSpec) ([]intent.Placement, error)
 
 // placementChange is a change of where the apps of a group run.
 type placementChange struct{ old, new []intent.Placement }
@@ -25,16 +25,16 @@ type placementChange struct{ old, new []intent.Placement }
 // because the orchestrator moves the apps itself and has no way to confirm.
 func place(ctx context.Context, groups []intent.Path, desired placementFunc) (map[intent.Path]placementChange, error) {
 	changes := map[intent.Path]placementChange{}
-	err := callOf(ctx).UpdateGroups(ctx, groups, func(set *state.Set, path intent.Path) (*intent.Object, error) {
+	err := callOf(ctx).UpdateGroups(ctx, groups, func(st *state.State, path intent.Path) (*intent.Object, error) {
 		delete(changes, path) // from an earlier attempt
-		stored := set.Get(path)
+		stored := st.Get(path)
 		if stored == nil {
-			_, err := desired(set, path, nil)
+			_, err := desired(st, path, nil)
 			return nil, err
 		}
 
 		spec := *stored.Spec.(*intent.GroupSpec)
-		placements, err := desired(set, path, &spec)
+		placements, err := desired(st, path, &spec)
 		if err != nil || samePlacements(placements, spec.Placements) {
 			return nil, err
 		}
@@ -50,7 +50,7 @@ func samePlacements(a, b []intent.Placement) bool {
 }
 
 // desiredPlacements is the [placementFunc] for the group of an app context.
-func (app *appContext) desiredPlacements(_ *state.Set, group intent.Path, stored *intent.GroupSpec) ([]intent.Placement, error) {
+func (app *appContext) desiredPlacements(_ *state.State, group intent.Path, stored *intent.GroupSpec) ([]intent.Placement, error) {
 	if stored == nil {
 		return nil, intent.Errorf(intent.NotFound, "there is no %s in Meshwright: create it there, with its traffic intents, before you instantiate it", group)
 	}
@@ -67,15 +67,15 @@ func (app *appContext) desiredPlacements(_ *state.Set, group intent.Path, stored
 	return placements, nil
 }
 
-func noPlacements(*state.Set, intent.Path, *intent.GroupSpec) ([]intent.Placement, error) {
+func noPlacements(*state.State, intent.Path, *intent.GroupSpec) ([]intent.Placement, error) {
 	return nil, nil
 }
 
 // checkTrafficGroup returns an error if a group does not have the traffic group intent
 // that the orchestrator names.
-func checkTrafficGroup(set *state.Set, group intent.Path, name string) error {
+func checkTrafficGroup(st *state.State, group intent.Path, name string) error {
 	path, _, err := intent.ParsePath(string(group) + "/traffic-group-intents/" + name)
-	if err == nil && set.Get(path) == nil {
+	if err == nil && st.Get(path) == nil {
 		return intent.Errorf(intent.NotFound, "there is no %s in Meshwright: create it there, or correct its name in the intents of the deployment intent group", path)
 	}
 	return err
@@ -91,7 +91,7 @@ func undo(ctx context.Context, changes map[intent.Path]placementChange) error {
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), undoTimeout)
 	defer cancel()
-	_, err := place(ctx, slices.Sorted(maps.Keys(changes)), func(_ *state.Set, group intent.Path, stored *intent.GroupSpec) ([]intent.Placement, error) {
+	_, err := place(ctx, slices.Sorted(maps.Keys(changes)), func(_ *state.State, group intent.Path, stored *intent.GroupSpec) ([]intent.Placement, error) {
 		if stored == nil || !samePlacements(stored.Placements, changes[group].new) {
 			return nil, intent.Errorf(intent.Conflict, "another write has changed the placements of %s", group)
 		}

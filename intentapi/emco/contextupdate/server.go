@@ -126,7 +126,7 @@ func (s *Server) PostEvent(ctx context.Context, req *contextupdatepb.PostEventRe
 }
 
 // finish counts and logs a call, and returns the fields of the response. EMCO's orchestrator
-// shows its user the text of a refusal without the decoration of a gRPC error, so
+// shows its user the text of a rejection without the decoration of a gRPC error, so
 // only authentication failures and temporary failures are gRPC errors.
 func (s *Server) finish(ctx context.Context, method, id, text string, err error) (done bool, message string, failure error) {
 	if err == nil {
@@ -156,12 +156,12 @@ func (s *Server) update(ctx context.Context, req *contextupdatepb.ContextUpdateR
 	if err != nil {
 		return "", err
 	}
-	changes, err := place(ctx, groups, func(set *state.Set, group intent.Path, stored *intent.GroupSpec) ([]intent.Placement, error) {
+	changes, err := place(ctx, groups, func(st *state.State, group intent.Path, stored *intent.GroupSpec) ([]intent.Placement, error) {
 		if group != app.group.Path() { // the apps migrate away from it
 			return nil, nil
 		}
-		placements, err := app.desiredPlacements(set, group, stored)
-		return placements, cmp.Or(err, checkTrafficGroup(set, group, req.GetIntentName()))
+		placements, err := app.desiredPlacements(st, group, stored)
+		return placements, cmp.Or(err, checkTrafficGroup(st, group, req.GetIntentName()))
 	})
 	if err != nil {
 		return "", err

@@ -99,9 +99,9 @@ func (f *fleet) createIntents(group string) {
 	}
 	f.put(groupsURL+group, `{"namespace":"shop","serviceAccounts":{"catalog":"catalog"}}`)
 	f.put(groupsURL+group+"/traffic-group-intents/web", `{}`)
-	inbound := groupsURL + group + "/traffic-group-intents/web/inbound-intents/catalog"
-	f.put(inbound, fmt.Sprintf(`{"app":"catalog","appLabel":"app=catalog","serviceName":"catalog-%s","port":8080,"protocol":"HTTP"}`, group))
-	f.put(inbound+"/clients/frontend", `{"app":"frontend","appLabel":"app=frontend","serviceName":"frontend","namespaces":[],"cidrs":[]}`)
+	service := groupsURL + group + "/traffic-group-intents/web/inbound-intents/catalog"
+	f.put(service, fmt.Sprintf(`{"app":"catalog","appLabel":"app=catalog","serviceName":"catalog-%s","port":8080,"protocol":"HTTP"}`, group))
+	f.put(service+"/clients/frontend", `{"app":"frontend","appLabel":"app=frontend","serviceName":"frontend","namespaces":[],"cidrs":[]}`)
 }
 
 // placements returns the clusters of each app of a group.
@@ -186,10 +186,10 @@ func TestLifeOfAGroup(t *testing.T) {
 	}
 }
 
-// TestRefusals checks that the orchestrator hears why a group can't have effect, and
+// TestRejections checks that the orchestrator hears why a group can't have effect, and
 // that the group then keeps its placements. EMCO's own controller reported all of this as
 // success.
-func TestRefusals(t *testing.T) {
+func TestRejections(t *testing.T) {
 	f := startFleet(t, nil)
 	emco := f.orchestrator(insecure.NewCredentials())
 	installed := map[string][]string{"catalog": {"edge+shop-1"}, "frontend": {"edge+shop-2"}}
@@ -235,7 +235,7 @@ func TestRefusals(t *testing.T) {
 // TestCredentials checks that the orchestrator needs the same credentials and roles as
 // every client of the REST API.
 func TestCredentials(t *testing.T) {
-	authority := accesstest.NewAuthority(t)
+	authority := accesstest.NewCA(t)
 	log, err := os.Create(filepath.Join(t.TempDir(), "log"))
 	if err != nil {
 		t.Fatal(err)
@@ -338,7 +338,7 @@ func TestEtcdUser(t *testing.T) {
 
 // TestEtcdTLS checks that the node shows its certificate to an etcd that asks for one.
 func TestEtcdTLS(t *testing.T) {
-	authority := accesstest.NewAuthority(t)
+	authority := accesstest.NewCA(t)
 	address, etcd := emcotest.StartTLSEtcd(t, authority)
 	f := startFleet(t, func(c *node.Config) {
 		c.EMCOEtcd, c.OrchestratorCA = address, authority.CAFile

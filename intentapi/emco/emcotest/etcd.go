@@ -39,7 +39,7 @@ func StartEtcd(t testing.TB) (string, *clientv3.Client) {
 
 // StartTLSEtcd is like StartEtcd, but whoever connects needs a certificate of an authority,
 // which also issues that of the etcd. It skips the test if there is no real etcd.
-func StartTLSEtcd(t testing.TB, authority *accesstest.Authority) (string, *clientv3.Client) {
+func StartTLSEtcd(t testing.TB, authority *accesstest.CA) (string, *clientv3.Client) {
 	t.Helper()
 	SkipWithoutBinary(t)
 	cert, key := authority.ServerFiles()

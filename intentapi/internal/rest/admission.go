@@ -33,7 +33,7 @@ func (r *Request) admit() error {
 	if r.Route.Public {
 		return nil
 	}
-	r.tenant, r.isTenant = r.Caller.Tenant(r.Set, r.routeRequirement())
+	r.tenant, r.isTenant = r.Caller.Tenant(r.State, r.routeRequirement())
 	key := limiterKey{name: r.Caller.Name}
 	if r.isTenant {
 		key = limiterKey{isTenant: true, name: string(r.tenant)}
@@ -49,7 +49,7 @@ func (r *Request) admit() error {
 	select {
 	case r.limiter.inFlight <- struct{}{}:
 		r.isInFlight = true
-		r.Set = r.server.Store.Set() // the caller may have lost a role while it waited
+		r.State = r.server.Store.State() // the caller may have lost a role while it waited
 		return nil
 	case <-r.Context.Done():
 		return r.Context.Err()
@@ -128,7 +128,7 @@ func (r *Request) watchLimit() (limit int, name string) {
 	if r.tenant.Kind() == intent.KindCluster {
 		return clusterWatches, "the limit for a cluster"
 	}
-	if project := r.Set.Project(r.tenant); project != nil {
+	if project := r.State.Project(r.tenant); project != nil {
 		return cmp.Or(project.Quota.Watches, defaultWatches), "the limit of its quota.watches"
 	}
 	return defaultWatches, "its limit"

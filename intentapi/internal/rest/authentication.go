@@ -36,7 +36,7 @@ func (r *Request) authenticate() error {
 		authorization = []string{"Bearer " + password}
 	}
 	caller, err := r.server.Access.Authenticate(r.Context, req.TLS, authorization)
-	if err == nil && caller.IsRevoked(r.Set, nil) {
+	if err == nil && caller.IsRevoked(r.State, nil) {
 		err = access.ErrRevoked
 	}
 	if errors.Is(err, access.ErrKeysUnavailable) {

@@ -11,27 +11,27 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// Authorize refuses the request if the caller's roles in a Set don't allow it.
-func (r *Request) Authorize(set *state.Set) error {
+// Authorize refuses the request if the caller's roles in a State don't allow it.
+func (r *Request) Authorize(st *state.State) error {
 	if r.Route.Public {
 		return nil
 	}
 	needed := r.routeRequirement()
 	r.required = []intent.RoleRequirement{needed}
-	if r.Caller.HasRole(set, needed) {
+	if r.Caller.HasRole(st, needed) {
 		return nil
 	}
-	refusal := intent.MissingRole(r.Caller.Name, needed)
-	if slices.Contains(needed.Roles, intent.Installer) && set.IsQuarantined(intent.ParseClusterName(needed.Cluster)) {
-		refusal.Detail += ", and the roles of a quarantined cluster don't count"
+	rejection := intent.MissingRole(r.Caller.Name, needed)
+	if slices.Contains(needed.Roles, intent.Installer) && st.IsQuarantined(intent.ParseClusterName(needed.Cluster)) {
+		rejection.Detail += ", and the roles of a quarantined cluster don't count"
 	}
-	return refusal
+	return rejection
 }
 
 // RequireAdmin refuses the request unless the caller is an admin, whatever its route allows.
 func (r *Request) RequireAdmin() error {
 	needed := intent.RoleRequirement{Roles: []intent.Role{intent.Admin}}
-	if r.required = []intent.RoleRequirement{needed}; !r.Caller.HasRole(r.Set, needed) {
+	if r.required = []intent.RoleRequirement{needed}; !r.Caller.HasRole(r.State, needed) {
 		return intent.MissingRole(r.Caller.Name, needed)
 	}
 	return nil
@@ -62,7 +62,7 @@ func (r *Request) AuthorizeLatest() error {
 	if err := r.Barrier(); err != nil {
 		return err
 	}
-	return r.Authorize(r.server.Store.Set())
+	return r.Authorize(r.server.Store.State())
 }
 
 // checkRoleAge makes sure that this node knows of every role that was taken away
@@ -108,7 +108,7 @@ func (r *Request) AuthorizeOps(ops []intent.Op) error {
 			needed.Roles = []intent.Role{intent.Admin}
 		}
 		r.required = append(r.required, needed)
-		if !r.Caller.HasRole(r.Set, needed) {
+		if !r.Caller.HasRole(r.State, needed) {
 			violations = append(violations, field.Violation{Field: "/operations/" + strconv.Itoa(i) + "/path", Message: r.Caller.Name + " may not " + string(op.Method) + " " + string(op.Path)})
 		}
 	}
@@ -120,15 +120,15 @@ func (r *Request) AuthorizeOps(ops []intent.Op) error {
 
 // CanRead reports whether the caller may read an object. Nobody may read a rollout as it is
 // stored, with the private keys in its operations: it has routes of its own. A key set has no route: its
-// keys and its failure appear with the inbounds that use it, and so does a retention.
+// keys and its failure appear with the services that use it, and so does a draining route.
 func (r *Request) CanRead(p intent.Path) bool {
-	return p.Kind() != intent.KindRollout && p.Kind() != intent.KindKeySet && p.Kind() != intent.KindRetention && r.Caller.HasRole(r.Set, r.roleRequirement(http.MethodGet, p))
+	return p.Kind() != intent.KindRollout && p.Kind() != intent.KindKeySet && p.Kind() != intent.KindDrainingRoute && r.Caller.HasRole(r.State, r.roleRequirement(http.MethodGet, p))
 }
 
 // CanSee reports whether the caller may see the objects that some intents produce for a
 // cluster: it may read all of them, or the cluster's whole bundle.
 func (r *Request) CanSee(cluster intent.Path, intents ...intent.Path) bool {
 	bundle := r.server.document.Operation("GET", intent.KindCluster.Template()+"/bundle").Roles
-	return r.Caller.HasRole(r.Set, intent.RequireRole(bundle, cluster)) ||
+	return r.Caller.HasRole(r.State, intent.RequireRole(bundle, cluster)) ||
 		!slices.ContainsFunc(intents, func(p intent.Path) bool { return !r.CanRead(p) })
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/meshwright/meshwright/api/problem"
 )
 
-// waitForSet chooses the Set that the request is answered from: this node's
+// waitForSet chooses the State that the request is answered from: this node's
 // current one. With ?consistency=linearizable it first waits for everything that is
 // committed, and with ?minRevision=N for that revision.
 func (r *Request) waitForSet() error {
@@ -27,8 +27,8 @@ func (r *Request) waitForSet() error {
 		return err
 	}
 	return r.WaitUntil(r.server.Store.Changed, func() bool {
-		r.Set = r.server.Store.Set()
-		return r.Set.Revision() >= minRevision
+		r.State = r.server.Store.State()
+		return r.State.Revision() >= minRevision
 	})
 }
 
@@ -58,7 +58,7 @@ func (r *Request) WaitUntil(changed func() <-chan struct{}, condition func() boo
 		select {
 		case <-next:
 		case <-timeout.C:
-			return problem.New(http.StatusGatewayTimeout, "this node is at revision "+r.server.Store.Set().Revision().String()+" and did not reach the requested one in time: try again, or ask another node")
+			return problem.New(http.StatusGatewayTimeout, "this node is at revision "+r.server.Store.State().Revision().String()+" and did not reach the requested one in time: try again, or ask another node")
 		case <-r.Context.Done():
 			return r.Context.Err()
 		}

@@ -25,7 +25,7 @@ type Request struct {
 	Route       Route
 	ID          string
 	Caller      *access.Identity // nil before the caller is authenticated
-	Set         *state.Set       // that the request is answered from
+	State       *state.State     // that the request is answered from
 	IsLongLived bool             // a watch or the like: left out of the latency histogram
 
 	admission
@@ -51,7 +51,7 @@ func (r *Request) handle(handler Handler) (resp *Response, err error) {
 			resp, err = nil, problem.Internal()
 		}
 	}()
-	r.Set = r.server.Store.Set()
+	r.State = r.server.Store.State()
 	if err := r.authenticate(); err != nil {
 		return nil, err
 	}
@@ -63,13 +63,13 @@ func (r *Request) handle(handler Handler) (resp *Response, err error) {
 			return nil, err
 		}
 	}
-	if err := r.Authorize(r.Set); err != nil {
+	if err := r.Authorize(r.State); err != nil {
 		return nil, err
 	}
 	return r.runWithDeadline(handler)
 }
 
-// prepare checks the query, and chooses the Set that the request is answered from.
+// prepare checks the query, and chooses the State that the request is answered from.
 func (r *Request) prepare() error {
 	if err := r.checkQuery(); err != nil {
 		return err

@@ -21,7 +21,7 @@ type Response struct {
 	Location    string
 	Link        string
 	Warnings    []string                          // for the headers of a response without a body
-	Revision    intent.Revision                   // that the response shows; 0: that of the request's Set
+	Revision    intent.Revision                   // that the response shows; 0: that of the request's State
 	Stream      func(w http.ResponseWriter) error // writes the body after the header
 }
 
@@ -89,12 +89,12 @@ func (r *Request) writeHeader(resp *Response) {
 	}
 }
 
-// setRevision returns the revision of the request's Set, 0 before it has one.
+// setRevision returns the revision of the request's State, 0 before it has one.
 func (r *Request) setRevision() intent.Revision {
-	if r.Set == nil {
+	if r.State == nil {
 		return 0
 	}
-	return r.Set.Revision()
+	return r.State.Revision()
 }
 
 // maxWrite is how many bytes have one write deadline. A slow client gets a long

@@ -1,6 +1,6 @@
 // Package rest handles the steps that all requests of the REST API have in common.
 //
-// [Server.Serve] authenticates the caller, checks the roles, chooses the Set to answer
+// [Server.Serve] authenticates the caller, checks the roles, chooses the State to answer
 // from, calls the route's handler, turns an error into a problem, and records metrics, a
 // trace and one log line.
 //
@@ -30,12 +30,12 @@ type Store interface {
 	// Barrier waits until this node has everything that was committed before the
 	// call.
 	Barrier(context.Context) error
-	// Changed returns a channel that is closed when Set next changes.
+	// Changed returns a channel that is closed when State next changes.
 	Changed() <-chan struct{}
 	// Since returns the transactions after a revision, in order. It returns false if
 	// it no longer has all of them.
 	Since(intent.Revision) ([]state.Transaction, bool)
-	// Ready returns nil once the Set has everything that was committed before the
+	// Ready returns nil once the State has everything that was committed before the
 	// start, else the reason.
 	Ready() error
 	// Available returns nil while callers should use this node, else why they should

@@ -1,3 +1,3 @@
 // Package accesstest provides credentials for tests: a small OIDC issuer, certificate
-// authorities, and keys.
+// CAs, and keys.
 package accesstest

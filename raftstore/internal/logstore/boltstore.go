@@ -287,7 +287,7 @@ func (s *BoltStore) Set(name, value []byte) error {
 	return s.call(func() error { return s.bolt.Set(name, appendChecksum(value, name)) })
 }
 
-// Get reads a value that Set stored.
+// Get reads a value that State stored.
 func (s *BoltStore) Get(name []byte) (value []byte, err error) {
 	if err := s.call(func() (err error) { value, err = s.bolt.Get(name); return err }); err != nil {
 		return nil, err

@@ -26,9 +26,9 @@ type CommitNotifier struct {
 // LogPosition identifies a log entry.
 type LogPosition struct{ Index, Term uint64 }
 
-// maxNotifyRefusals bounds how often a follower is told about an entry that it does not
+// maxNotifyRejections bounds how often a follower is told about an entry that it does not
 // have yet: raft is sending it.
-const maxNotifyRefusals = 10
+const maxNotifyRejections = 10
 
 // NewCommitNotifier returns the notifier of the node that has the id and address.
 func NewCommitNotifier(t raft.Transport, id raft.ServerID, address raft.ServerAddress) *CommitNotifier {
@@ -53,7 +53,7 @@ func (n *CommitNotifier) Notify(committed LogPosition, members []raft.Server) {
 // no later one.
 func (n *CommitNotifier) notifyFollower(m raft.Server) {
 	defer n.notifying.Delete(m.ID)
-	for refusals := 0; refusals < maxNotifyRefusals; {
+	for rejections := 0; rejections < maxNotifyRejections; {
 		last := n.last.Load()
 		request := &raft.AppendEntriesRequest{
 			RPCHeader: n.header, Term: last.Term,
@@ -64,7 +64,7 @@ func (n *CommitNotifier) notifyFollower(m raft.Server) {
 		case err != nil: // raft will reach it
 			return
 		case !response.Success:
-			refusals++
+			rejections++
 			time.Sleep(time.Millisecond)
 		case last == n.last.Load():
 			return

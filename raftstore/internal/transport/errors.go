@@ -34,9 +34,9 @@ var errorStatus = []struct {
 
 // Reply writes the response to [Transport.Call]: a value as JSON, or the error.
 func Reply(w http.ResponseWriter, response any, err error) {
-	if refusal, ok := errors.AsType[*intent.Error](err); ok {
+	if rejection, ok := errors.AsType[*intent.Error](err); ok {
 		w.WriteHeader(http.StatusConflict)
-		response = refusal
+		response = rejection
 	} else if err != nil {
 		status := http.StatusInternalServerError
 		for _, e := range errorStatus {
@@ -60,9 +60,9 @@ func responseError(resp *http.Response) error {
 		text = []byte(resp.Status)
 	}
 	if resp.StatusCode == http.StatusConflict {
-		var refusal intent.Error
-		if err := json.Unmarshal(text, &refusal); err == nil {
-			return &refusal
+		var rejection intent.Error
+		if err := json.Unmarshal(text, &rejection); err == nil {
+			return &rejection
 		}
 	}
 	class := intent.ErrUnavailable

@@ -19,8 +19,8 @@ func (t *Transport) checkRequest(w http.ResponseWriter, r *http.Request) {
 	receiver, protocol := r.Header.Get(receiverHeader), r.Header.Get(protocolHeader)
 	own, sender := t.StoreID(), r.Header.Get(storeHeader)
 	switch {
-	case t.refusal != "":
-		t.refuse(w, r, http.StatusForbidden, "%s", t.refusal)
+	case t.rejection != "":
+		t.refuse(w, r, http.StatusForbidden, "%s", t.rejection)
 	case r.ProtoMajor < 2 && r.Header.Get("Upgrade") != streamProtocol:
 		t.refuse(w, r, http.StatusHTTPVersionNotSupported, "this port is for nodes, which send HTTP/2 requests")
 	case receiver != "" && receiver != string(t.NodeID) && own != "" && sender != "" && own != sender: // it lost its disk, and was started without --join

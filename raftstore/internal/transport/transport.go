@@ -30,10 +30,10 @@ type Config struct {
 	// TLS returns, for each handshake, this node's certificate, and as ClientCAs the
 	// authorities of the other nodes' certificates. nil means plaintext.
 	TLS func() *tls.Config
-	// Refusal, unless it is "", is the answer to every request.
-	Refusal string
-	Network network.Network
-	Logger  *slog.Logger
+	// Rejection, unless it is "", is the answer to every request.
+	Rejection string
+	Network   network.Network
+	Logger    *slog.Logger
 }
 
 // Transport is one node's connection to the others. A single listener takes
@@ -43,13 +43,13 @@ type Transport struct {
 	NodeID  raft.ServerID
 	Address raft.ServerAddress // this node's own
 
-	network  network.Network
-	log      *slog.Logger
-	limiter  *logging.Limiter
-	refusal  string
-	storeID  atomic.Pointer[string]
-	serveTLS *tls.Config        // nil: plaintext
-	dialTLS  func() *tls.Config // nil: plaintext
+	network   network.Network
+	log       *slog.Logger
+	limiter   *logging.Limiter
+	rejection string
+	storeID   atomic.Pointer[string]
+	serveTLS  *tls.Config        // nil: plaintext
+	dialTLS   func() *tls.Config // nil: plaintext
 
 	listener net.Listener
 	handlers *http.ServeMux
@@ -69,7 +69,7 @@ type Transport struct {
 // Listen opens the listener. Nobody is answered before [Transport.Serve].
 func Listen(c Config) (*Transport, error) {
 	t := &Transport{
-		NodeID: c.NodeID, network: c.Network, refusal: c.Refusal, log: c.Logger, limiter: logging.NewLimiter(time.Minute, 1000),
+		NodeID: c.NodeID, network: c.Network, rejection: c.Rejection, log: c.Logger, limiter: logging.NewLimiter(time.Minute, 1000),
 		incoming: make(chan net.Conn), handlers: http.NewServeMux(),
 	}
 	t.SetStoreID(c.StoreID)

@@ -65,8 +65,8 @@ func (validationAnalyzer) Analyze(c analysis.Context) {
 			if about.isGenerated() {
 				return true // it was validated before its intent was stored
 			}
-			warning, refusal := check.RunValidator(about.Config)
-			for _, err := range singleErrors(refusal) {
+			warning, rejection := check.RunValidator(about.Config)
+			for _, err := range singleErrors(rejection) {
 				c.Report(kind, msg.NewSchemaValidationError(r, err))
 			}
 			for _, err := range singleErrors(warning) {

@@ -5,7 +5,7 @@ import "strings"
 // The domains of hosts that only proxies know.
 const (
 	IngressDomain = "ingress.meshwright" // of a service for ingress gateways that reach other clusters
-	EgressDomain  = "egress.meshwright"  // of an outbound at the egress gateway
+	EgressDomain  = "egress.meshwright"  // of an external service at the egress gateway
 )
 
 // InstanceHost returns the name of a service's instance on provider/cluster: cluster.provider.host. A name

@@ -34,10 +34,10 @@ const (
 // a DNS-1123 label of at most 63 characters.
 func Object(p intent.Path, r Role) string {
 	words := []string{p.Segment(2), p.Segment(7)} // project, group
-	if in := p.Inbound(); in != "" {
+	if in := p.Service(); in != "" {
 		words = append(words, in.Name())
 	}
-	if p.Inbound() != p && p.Group() != p {
+	if p.Service() != p && p.Group() != p {
 		words = append(words, p.Name())
 	}
 	if r != Main {

@@ -1,0 +1,103 @@
+package intent
+
+import (
+	"crypto/ecdsa"
+	"crypto/elliptic"
+	"crypto/tls"
+	"crypto/x509"
+	"encoding/pem"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent/field"
+)
+
+// AgentCAPath is the path of the agent CA.
+const AgentCAPath Path = "/v2/agent-authority"
+
+// AgentCASpec is the CA that issues the certificates of agents.
+type AgentCASpec struct {
+	Certificate string `json:"certificate" max:"65536"` // PEM; those of earlier CAs may follow
+	PrivateKey  string `json:"privateKey" max:"65536"`  // PEM, of the first certificate; those of the others may follow
+}
+
+func (a *AgentCASpec) normalize() {}
+
+func (a *AgentCASpec) validate(v *field.Violations) {
+	if _, _, err := a.Parse(); err != nil {
+		v.Add("%v", err)
+	}
+}
+
+// Parse returns the certificates and the key. The errors reveal nothing of the key.
+func (a *AgentCASpec) Parse() ([]*x509.Certificate, *ecdsa.PrivateKey, error) {
+	pair, err := tls.X509KeyPair([]byte(a.Certificate), []byte(a.PrivateKey))
+	if err != nil { // the error may quote the key
+		return nil, nil, errors.New("the first certificate and the private key can't be read, or do not belong together")
+	}
+	key, ok := pair.PrivateKey.(*ecdsa.PrivateKey)
+	if !ok || key.Curve != elliptic.P256() {
+		return nil, nil, errors.New("the private key must be an ECDSA key on the curve P-256")
+	}
+	var certificates []*x509.Certificate
+	for i, der := range pair.Certificate {
+		c, err := x509.ParseCertificate(der)
+		if err != nil {
+			return nil, nil, fmt.Errorf("certificate %d can't be read", i)
+		}
+		if !c.IsCA || c.KeyUsage != 0 && c.KeyUsage&x509.KeyUsageCertSign == 0 {
+			return nil, nil, fmt.Errorf("certificate %d is not that of an authority: it may not sign certificates", i)
+		}
+		certificates = append(certificates, c)
+	}
+	return certificates, key, nil
+}
+
+// Keys returns all private keys that can be read.
+func (a *AgentCASpec) Keys() (keys []*ecdsa.PrivateKey) {
+	for _, k := range parseKeys(a.PrivateKey) {
+		keys = append(keys, k.key)
+	}
+	return keys
+}
+
+// WithKeysOf returns the CA with the key of each of its certificates that it or an earlier
+// one has, and with no other key. A hub identifies itself with these keys to the agents that were
+// away during a rotation.
+func (a *AgentCASpec) WithKeysOf(earlier *AgentCASpec) *AgentCASpec {
+	certificates, _, err := a.Parse()
+	if err != nil {
+		return a
+	}
+	known, text := slices.Concat(parseKeys(a.PrivateKey), parseKeys(earlier.PrivateKey)), ""
+	for _, c := range certificates {
+		if i := slices.IndexFunc(known, func(k pemKey) bool { return k.key.PublicKey.Equal(c.PublicKey) }); i >= 0 {
+			text += string(pem.EncodeToMemory(known[i].block))
+		}
+	}
+	next := &AgentCASpec{Certificate: a.Certificate, PrivateKey: text}
+	if slices.EqualFunc(a.Keys(), next.Keys(), func(a, b *ecdsa.PrivateKey) bool { return a.Equal(b) }) {
+		return a // with its own spelling
+	}
+	return next
+}
+
+// pemKey is a private key, with the block from which it was read.
+type pemKey struct {
+	key   *ecdsa.PrivateKey
+	block *pem.Block
+}
+
+func parseKeys(text string) (keys []pemKey) {
+	for block, rest := pem.Decode([]byte(text)); block != nil; block, rest = pem.Decode(rest) {
+		parsed, err := x509.ParsePKCS8PrivateKey(block.Bytes)
+		if err != nil {
+			parsed, err = x509.ParseECPrivateKey(block.Bytes)
+		}
+		if key, ok := parsed.(*ecdsa.PrivateKey); ok && err == nil {
+			keys = append(keys, pemKey{key, block})
+		}
+	}
+	return keys
+}

@@ -1,0 +1,285 @@
+package doctor_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/clusters/doctor"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/rules"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/testing/golden"
+)
+
+const (
+	fleetRoot = "f1ee7f1ee7f1ee7f1ee7f1ee7f1ee7f1ee7f1ee7f1ee7f1ee7f1ee7f1ee7f1ee"
+	otherRoot = "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"
+)
+
+// healthyFacts returns the facts of a cluster that is as its record and the intents say.
+func healthyFacts(st *state.State, cluster intent.Path) *intent.ClusterFacts {
+	record := st.Get(cluster).Spec.(*intent.ClusterSpec)
+	k := &intent.KubernetesFacts{
+		Istiods: []intent.IstiodFacts{{Namespace: "istio-system", Revision: "default", ClusterDomain: "cluster.local", AcceptsAnyTrustDomain: true}},
+		Roots:   []string{fleetRoot}, Network: record.Network, Localities: []intent.Locality{{Region: record.Region, Zone: record.Zone}},
+		Namespaces: []intent.NamespaceFacts{{Name: "shop", Injection: "enabled"}},
+	}
+	for _, w := range doctor.Workloads(st, cluster) {
+		f := intent.WorkloadFacts{Workload: w, HasReadyPod: true, Pods: []intent.PodFacts{{ServiceAccount: "client", DataPlane: intent.Sidecar, DNSCapture: true}}}
+		switch {
+		case w.IsGateway:
+			f.Service = &intent.ServiceFacts{Addresses: record.Gateways[0].Addresses, Ports: []intent.PortFacts{{Port: 15443}, {Port: 80}, {Port: 443}}}
+		case w.Service != "":
+			f.Pods[0].ServiceAccount = "server"
+			f.Service = &intent.ServiceFacts{Ports: []intent.PortFacts{{Port: 8080, TargetPorts: []int{8080}, Protocol: "HTTP"}}}
+		}
+		k.Workloads = append(k.Workloads, f)
+	}
+	return &intent.ClusterFacts{Kubernetes: k, Meshes: []intent.MeshFacts{{
+		Release: "1.30.1", HasXDSSource: true, TrustDomain: record.TrustDomain, RootNamespace: "istio-system",
+		DNSCapture: true, DNSRefreshRate: "2s", PathNormalization: intent.DecodeAndMergeSlashes,
+	}}}
+}
+
+// report returns the acknowledgments with which an agent confirms facts at a time.
+func report(cluster intent.Path, facts *intent.ClusterFacts, at time.Time) []intent.ClusterStatus {
+	return []intent.ClusterStatus{
+		{Cluster: cluster, Agent: &intent.AgentStatus{Acknowledgment: intent.Acknowledgment{At: at}, Report: &intent.AgentReport{}}},
+		{Cluster: cluster, Facts: &intent.FactsStatus{At: at, Facts: facts}},
+	}
+}
+
+func acknowledge(t testing.TB, m *fleettest.MemoryStore, acknowledgments ...intent.ClusterStatus) {
+	t.Helper()
+	if err := m.Run(rules.Command{Kind: rules.Acknowledge, At: fleettest.Epoch, Acknowledgments: acknowledgments}); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func readAll(intent.Path) bool { return true }
+
+// faultsOf returns the checks that have an error.
+func faultsOf(findings []response.ClusterFinding) (checks []string) {
+	for _, f := range findings {
+		if f.Level == response.LevelError && !slices.Contains(checks, f.Check) {
+			checks = append(checks, f.Check)
+		}
+	}
+	return checks
+}
+
+// intents are those of a service on cluster 0, with a client on cluster 1.
+type intents struct {
+	server, client *intent.ClusterSpec
+	group          *intent.GroupSpec
+	service        *intent.ServiceSpec
+	more           []intent.Op
+}
+
+// facts are those of both clusters, with shortcuts into the server's.
+type facts struct {
+	server, client           *intent.ClusterFacts
+	mesh                     *intent.MeshFacts
+	k                        *intent.KubernetesFacts
+	gateway, service, caller *intent.WorkloadFacts
+	clockSkew                time.Duration
+	clientAge                time.Duration
+}
+
+func newStore(t testing.TB, change func(*intents)) *fleettest.MemoryStore {
+	i := &intents{server: fleettest.ClusterSpec(0), client: fleettest.ClusterSpec(1), group: fleettest.GroupSpec("shop", 0, 1), service: fleettest.ServiceSpec(0)}
+	i.group.ServiceAccounts, i.service.TargetPort = map[string]string{"server": "server"}, 8080
+	if change != nil {
+		change(i)
+	}
+	m, in := fleettest.NewMemoryStore(), fleettest.ServicePath(0, 0)
+	m.MustApply(t, slices.Concat(
+		[]intent.Op{fleettest.PutOp(t, fleettest.ClusterPath(0), i.server), fleettest.PutOp(t, fleettest.ClusterPath(1), i.client)},
+		fleettest.GroupOps(t, 0, i.group),
+		[]intent.Op{fleettest.PutOp(t, in, i.service), fleettest.PutOp(t, in+"/clients/c", fleettest.ClientSpec())}, i.more)...)
+	return m
+}
+
+// TestFindings changes one fact or intent at a time, and compares the findings of both clusters with
+// a golden file. The faults of the fleet's status must agree with them. Another file has the effect on the client's call.
+func TestFindings(t *testing.T) {
+	local := func(i *intents) { i.group.Placements[1].Clusters = fleettest.ClusterRefs(0) }
+	otherDomain := func(i *intents) { i.client.TrustDomain = "b.example" }
+	nodePort := func(i *intents) { i.server.Gateways[0].Ports = &intent.GatewayPorts{TLS: 31443} }
+	noTargetPort := func(i *intents) { i.service.TargetPort = 0 }
+	var out, calls strings.Builder
+	for _, c := range []struct {
+		name    string
+		intents func(*intents)
+		facts   func(*facts)
+	}{
+		{"all is well", nil, func(*facts) {}},
+		{"no facts", nil, func(f *facts) { f.server = nil }},
+		{"facts without content", nil, func(f *facts) { f.server = &intent.ClusterFacts{} }},
+		{"no API server", nil, func(f *facts) { f.server.Kubernetes, f.server.Errors = nil, []string{"the agent has no permissions"} }},
+		{"workloads that are not reported yet", nil, func(f *facts) { f.k.Workloads = nil }},
+
+		{"an older release", func(i *intents) { i.server.Istio = &intent.IstioInstall{Version: "1.31.0"} }, func(*facts) {}},
+		{"a newer release", func(i *intents) { i.server.Istio = &intent.IstioInstall{Version: "1.29.0"} }, func(*facts) {}},
+		{"another revision", func(i *intents) { i.server.Istio = &intent.IstioInstall{Revision: "canary"} }, func(*facts) {}},
+		{"no configuration source", nil, func(f *facts) { f.mesh.HasXDSSource = false }},
+		{"no configuration source, with bundles", func(i *intents) { i.server.Delivery = intent.DeliverBundle }, func(f *facts) { f.mesh.HasXDSSource = false }},
+		{"no DNS capture", nil, func(f *facts) { f.client.Meshes[0].DNSCapture, f.caller.Pods[0].DNSCapture = false, false }},
+		{"pods that are older than DNS capture", nil, func(f *facts) { f.caller.Pods[0].DNSCapture, f.service.Pods[0].DNSCapture = false, false }},
+		{"a slow DNS refresh", nil, func(f *facts) { f.mesh.DNSRefreshRate = "60s" }},
+		{"no path normalization", nil, func(f *facts) { f.mesh.PathNormalization = "" }},
+		{"the record's path normalization", func(i *intents) { i.server.Istio = &intent.IstioInstall{PathNormalization: "DEFAULT"} }, func(f *facts) { f.mesh.PathNormalization = "" }},
+		{"another root namespace", nil, func(f *facts) { f.mesh.RootNamespace = "mesh" }},
+		{"another cluster domain", nil, func(f *facts) { f.k.Istiods[0].ClusterDomain = "shop.internal" }},
+		{"no dual stack", func(i *intents) { i.server.IPFamilies = []intent.IPFamily{intent.IPv4, intent.IPv6} }, func(f *facts) { f.mesh.DualStack = true }},
+		{"another network", nil, func(f *facts) { f.k.Network = "" }},
+		{"a clock that is ahead", nil, func(f *facts) { f.clockSkew = 5 * time.Minute }},
+		{"a clock that is a little behind", nil, func(f *facts) { f.clockSkew = -4 * time.Minute }},
+		{"a node without labels", nil, func(f *facts) { f.k.Localities = append(f.k.Localities, intent.Locality{}) }},
+
+		{"another trust domain", nil, func(f *facts) { f.mesh.TrustDomain = "a.example" }},
+		{"an alias of the caller's trust domain", otherDomain, func(f *facts) { f.mesh.TrustDomainAliases = []string{"b.example", "old.example"} }},
+		{"validation of trust domains", otherDomain, func(f *facts) {
+			f.k.Istiods[0].AcceptsAnyTrustDomain, f.client.Kubernetes.Istiods[0].AcceptsAnyTrustDomain = false, false
+		}},
+		{"validation of one trust domain", nil, func(f *facts) { f.k.Istiods[0].AcceptsAnyTrustDomain = false }},
+		{"validation of listed trust domains", otherDomain, func(f *facts) {
+			f.k.Istiods[0].AcceptsAnyTrustDomain, f.mesh.OtherTrustDomains = false, []string{"b.example"}
+		}},
+		{"another root", nil, func(f *facts) { f.k.Roots = []string{otherRoot} }},
+		{"another root, without calls between the clusters", local, func(f *facts) { f.k.Roots = []string{otherRoot} }},
+		{"another root that was reported long ago", nil, func(f *facts) { f.k.Roots, f.clientAge = []string{otherRoot}, 3*time.Hour }},
+		{"a second root", nil, func(f *facts) { f.k.Roots = []string{otherRoot, fleetRoot} }},
+		{"roots that only one side accepts", nil, func(f *facts) { f.k.Roots, f.mesh.OtherRoots = []string{otherRoot}, []string{fleetRoot} }},
+		{"roots that both sides accept", nil, func(f *facts) {
+			f.k.Roots, f.mesh.OtherRoots, f.client.Meshes[0].OtherRoots = []string{otherRoot}, []string{fleetRoot}, []string{otherRoot}
+		}},
+
+		{"no gateway in the record", func(i *intents) { i.server.Gateways = nil }, func(*facts) {}},
+		{"no gateway, and no caller elsewhere", func(i *intents) { local(i); i.server.Gateways = nil }, func(*facts) {}},
+		{"a gateway without a ready pod", nil, func(f *facts) { f.gateway.HasReadyPod = false }},
+		{"a gateway without a Service", nil, func(f *facts) { f.gateway.Service = nil }},
+		{"a gateway on the host's network", nil, func(f *facts) { f.gateway.Service, f.gateway.Pods[0].UsesHostNetwork = nil, true }},
+		{"a gateway whose Service misses its pods", nil, func(f *facts) { f.gateway.Service.MissesPods = true }},
+		{"a gateway without its port", nil, func(f *facts) { f.gateway.Service.Ports = nil }},
+		{"a gateway without a load balancer", nil, func(f *facts) { f.gateway.Service.Addresses = nil }},
+		{"a gateway at another address", nil, func(f *facts) { f.gateway.Service.Addresses = []string{"192.0.2.7"} }},
+		{"a gateway without an address in the record", func(i *intents) { i.server.Gateways[0].Addresses = nil }, func(*facts) {}},
+		{"a gateway at a node port", nodePort, func(f *facts) {
+			f.gateway.Service = &intent.ServiceFacts{NodeAddresses: []string{"10.0.0.1", "10.0.0.2"}, Ports: []intent.PortFacts{{Port: 15443, NodePort: 31443}}}
+		}},
+		{"an ingress gateway without a port", func(i *intents) {
+			local(i)
+			i.server.Gateways[0].Role, i.service.ExternalSupport, i.service.ExternalName = intent.Ingress, true, "shop.example"
+		}, func(f *facts) { f.gateway.Service.Ports = []intent.PortFacts{{Port: 443}} }},
+		{"an egress gateway without a ready pod", func(i *intents) {
+			local(i)
+			i.server.Gateways[0].Role = intent.Egress
+			i.more = []intent.Op{fleettest.PutOp(t, fleettest.GroupPath(0)+"/traffic-group-intents/tg/outbound-intents/pay",
+				&intent.ExternalServiceSpec{App: "server", ExternalServiceName: "pay.example", Port: 443, Protocol: "TLS", EgressGateway: true})}
+		}, func(f *facts) { f.gateway.HasReadyPod = false }},
+
+		{"no pods", nil, func(f *facts) { f.service.Pods, f.caller.Pods = nil, nil }},
+		{"no ready pods", nil, func(f *facts) { f.service.HasReadyPod, f.caller.HasReadyPod = false, false }},
+		{"no label for injection", nil, func(f *facts) { f.k.Namespaces[0].Injection = "" }},
+		{"a label for injection on the pods", nil, func(f *facts) { f.k.Namespaces[0].Injection, f.service.Pods[0].HasInjectionLabel = "", true }},
+		{"the label of a revision", nil, func(f *facts) { f.k.Namespaces[0] = intent.NamespaceFacts{Name: "shop", Revision: "stable"} }},
+		{"no sidecars", nil, func(f *facts) {
+			f.k.Namespaces[0].Injection, f.service.Pods[0].DataPlane, f.caller.Pods[0].DataPlane = "", "", ""
+		}},
+		{"no sidecars, as intended", func(i *intents) { local(i); i.service.Management = &intent.Management{SidecarProxy: "no"} }, func(f *facts) { f.service.Pods[0].DataPlane = "" }},
+		{"sidecars in ambient mode", func(i *intents) { local(i); i.group.Placements[0].DataPlane = intent.Ambient }, func(*facts) {}},
+		{"both data planes", func(i *intents) { i.group.Placements[0].DataPlane = intent.Mixed }, func(f *facts) { f.service.Pods[0].DataPlane = intent.Ambient }},
+		{"other service accounts", nil, func(f *facts) {
+			f.service.Pods[0].ServiceAccount, f.caller.Pods[0].ServiceAccount = "default", "default"
+		}},
+		{"another account of the client", nil, func(f *facts) { f.caller.Pods[0].ServiceAccount = "default" }},
+		{"another account of some of the client's pods", nil, func(f *facts) {
+			f.caller.Pods = append(f.caller.Pods, intent.PodFacts{ServiceAccount: "default", DataPlane: intent.Sidecar, DNSCapture: true})
+		}},
+		{"another account of the client of an open service", func(i *intents) { i.service.Authorization = "open" }, func(f *facts) { f.caller.Pods[0].ServiceAccount = "default" }},
+		{"another account of the client, reported long ago", nil, func(f *facts) { f.caller.Pods[0].ServiceAccount, f.clientAge = "default", 3*time.Hour }},
+		{"another trust domain of the client", otherDomain, func(f *facts) { f.client.Meshes[0].TrustDomain = "c.example" }},
+		{"no sidecar in the service's pods", nil, func(f *facts) { f.service.Pods[0].DataPlane = "" }},
+		{"no sidecar in a local client", local, func(f *facts) { f.k.Workloads[0].Pods[0].DataPlane = "" }},
+		{"another account of a local service", local, func(f *facts) { f.service.Pods[0].ServiceAccount = "default" }},
+		{"a client of another group", func(i *intents) {
+			client := fleettest.ClientSpec()
+			client.Group, client.ServiceAccount = &intent.GroupRef{Project: "p", CompositeApp: "ca", Version: "v1", Group: "g1"}, "audit"
+			i.more = append(fleettest.GroupOps(t, 1, fleettest.GroupSpec("office", 1, 1)), fleettest.PutOp(t, fleettest.ServicePath(0, 0)+"/clients/audit", client))
+		}, func(*facts) {}},
+
+		{"no Service", nil, func(f *facts) { f.service.Service = nil }},
+		{"no Service, and no target port in the intent", noTargetPort, func(f *facts) { f.service.Service = nil }},
+		{"no Service for a local client", local, func(f *facts) { f.service.Service = nil }},
+		{"a Service with other pods, and no target port in the intent", noTargetPort, func(f *facts) { f.service.Service.HasOtherPods = true }},
+		{"a Service that misses the pods", nil, func(f *facts) { f.service.Service.MissesPods = true }},
+		{"a Service with other pods", nil, func(f *facts) { f.service.Service.HasOtherPods = true }},
+		{"a Service without the port", nil, func(f *facts) { f.service.Service.Ports[0].Port = 80 }},
+		{"another target port", nil, func(f *facts) { f.service.Service.Ports[0].TargetPorts = []int{8080, 9090} }},
+		{"a target port that the intent lacks", noTargetPort, func(f *facts) { f.service.Service.Ports[0].TargetPorts = []int{9090} }},
+		{"a port name that the pods lack", nil, func(f *facts) { f.service.Service.Ports[0].TargetPorts = []int{0} }},
+		{"a port without a protocol", nil, func(f *facts) { f.service.Service.Ports[0].Protocol = "" }},
+		{"a port with another protocol", nil, func(f *facts) { f.service.Service.Ports[0].Protocol = "TCP" }},
+		{"gRPC at a port for HTTP/1.1", func(i *intents) { i.service.Protocol = "GRPC" }, func(*facts) {}},
+	} {
+		m, server, client := newStore(t, c.intents), fleettest.ClusterPath(0), fleettest.ClusterPath(1)
+		f := &facts{server: healthyFacts(m.State(), server), client: healthyFacts(m.State(), client)}
+		f.mesh, f.k = &f.server.Meshes[0], f.server.Kubernetes
+		f.gateway, f.service = &f.k.Workloads[0], &f.k.Workloads[len(f.k.Workloads)-1]
+		if workloads := f.client.Kubernetes.Workloads; len(workloads) > 0 {
+			f.caller = &workloads[0]
+		}
+		c.facts(f)
+		now := fleettest.Epoch
+		own := report(server, f.server, now)
+		own[0].Agent.Report.ClockSkewSeconds = int64(f.clockSkew.Seconds())
+		acknowledge(t, m, append(own, report(client, f.client, now.Add(-f.clientAge))...)...)
+		fmt.Fprintf(&out, "# %s\n", c.name)
+		fmt.Fprintf(&calls, "# %s\n%s", c.name, describeCall(explainCall(t, m.State(), readAllOn)))
+		faults := (&doctor.FaultCache{}).Faults(m.State(), now)
+		for _, cluster := range []intent.Path{server, client} {
+			findings := doctor.Examine(m.State(), cluster, now, readAll)
+			for _, f := range findings {
+				fmt.Fprintln(&out, strings.TrimSpace(fmt.Sprintf("%s %s %s (%s): %s\n    %s", cluster.Name(), f.Level, f.Check, f.Intent.Name(), f.Message, f.Fix)))
+			}
+			if diff := cmp.Diff(faultsOf(findings), faults(cluster)); diff != "" {
+				t.Errorf("%s: the faults of %s (-findings +faults):\n%s", c.name, cluster.Name(), diff)
+			}
+		}
+	}
+	golden.Check(t, "testdata/findings.txt", out.String())
+	golden.Check(t, "testdata/calls.txt", calls.String())
+}
+
+// FuzzFacts checks that all facts that the hub accepts can be examined, and fit into a log entry.
+func FuzzFacts(f *testing.F) {
+	cluster := fleettest.ClusterPath(0)
+	healthy, _ := json.Marshal(healthyFacts(newStore(f, nil).State(), cluster))
+	f.Add(healthy)
+	f.Add([]byte(`{"meshes":[{}],"kubernetes":{"istiods":[{}],"roots":[""],"workloads":[{"service":{"ports":[{}]}}]}}`))
+	f.Add([]byte(`{"errors":["` + strings.Repeat("\xff", intent.MaxFactsBytes-20) + `"]}`))
+	f.Add([]byte(`{"meshes":[{}` + strings.Repeat(",{}", intent.MaxFactValues) + `]}`))
+	f.Fuzz(func(t *testing.T, text []byte) {
+		facts, err := intent.DecodeClusterFacts(text)
+		if err != nil {
+			return
+		}
+		m := newStore(t, nil)
+		acknowledge(t, m, report(cluster, facts, fleettest.Epoch)...)
+		for i := range 2 {
+			doctor.Examine(m.State(), fleettest.ClusterPath(i), fleettest.Epoch, readAll)
+		}
+		if encoded, err := intent.CBOREncoding.Marshal(facts); err != nil || len(encoded) > 3*intent.MaxFactsBytes || len(facts.Meshes) > intent.MaxFactValues {
+			t.Errorf("the facts have %d meshes and take %d bytes: %v", len(facts.Meshes), len(encoded), err)
+		}
+	})
+}

@@ -1,0 +1,40 @@
+package istiod
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/agentpb"
+	"github.com/meshwright/meshwright/snapshot"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// explainExtraneous says why istiod must not have an object that it was not sent. It returns "" for the
+// objects of other people, and for those that the cluster gets in its bundle.
+func explainExtraneous(snap *snapshot.Snapshot, t *resource.Type, o *Object) string {
+	if o.IsFromMeshwright() {
+		return "istiod still has it from an earlier configuration: restart istiod if it stays"
+	}
+	_, isOurs := o.Metadata.Annotations[resource.IntentsAnnotation]
+	if isOurs && snap.Resources(t.ID).Get(o.Metadata.Namespace+"/"+o.Metadata.Name) == nil {
+		return "the cluster's API server has a copy from an earlier configuration: delete it there"
+	}
+	return ""
+}
+
+// listExtraneous counts the surplus objects of some istiods, and returns the first ones.
+func listExtraneous(asked []*istiod) (count uint32, first []*agentpb.SurplusResource) {
+	all := map[response.ObjectRef]string{}
+	for _, i := range asked {
+		maps.Copy(all, i.extraneous)
+	}
+	refs := slices.SortedFunc(maps.Keys(all), func(a, b response.ObjectRef) int {
+		return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))
+	})
+	for _, ref := range refs[:min(len(refs), maxUnused)] {
+		first = append(first, &agentpb.SurplusResource{Kind: ref.Kind, Namespace: ref.Namespace, Name: ref.Name, Reason: all[ref]})
+	}
+	return uint32(len(refs)), first
+}

@@ -1,0 +1,248 @@
+package intentapi_test
+
+import (
+	"fmt"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/intentapi"
+	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/raftstore"
+)
+
+const (
+	registrationRemedy = ": an admin can update the cluster's record, or allow the change in the installer's role binding"
+	edge1Gateways      = `"gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.1"]}]`
+)
+
+// registrations has an admin and the installer of edge-1, and a clock that the test sets.
+type registrations struct {
+	root, installer *server
+	issuer          *accesstest.Issuer
+	passed          *atomic.Int64
+}
+
+func startRegistrations(t *testing.T) registrations {
+	t.Helper()
+	begin, passed := time.Now().Add(-100*time.Hour), &atomic.Int64{} // the leader takes no time that is ahead of its own
+	s, issuer := startWithAccess(t, func(c *intentapi.Config, _ *raftstore.Config) {
+		c.Now = func() time.Time { return begin.Add(time.Duration(passed.Load())) }
+	})
+	return registrations{s.withToken(issuer.Token("root")), s.withToken(issuer.Token("installer")), issuer, passed}
+}
+
+// registration returns the record of edge-1 with some other fields.
+func (c registrations) registration(fields string) string {
+	spec := parse(c.root.t, `{"network":"n1",`+edge1Gateways+`}`).(map[string]any)
+	parseInto(c.root.t, "{"+fields+"}", &spec)
+	return encode(c.root.t, map[string]any{"spec": spec})
+}
+
+// send sends a registration an hour after the last one, and returns the ignored fields.
+func (c registrations) send(fields string) []string {
+	c.root.t.Helper()
+	c.passed.Add(int64(time.Hour))
+	c.installer.must(200, "POST", edge1+"/bundle?confirm=true", c.registration(fields))
+	return c.ignored()
+}
+
+func (c registrations) ignored() []string {
+	c.root.t.Helper()
+	var status response.ClusterStatus
+	parseInto(c.root.t, c.root.must(200, "GET", edge1+"/status", "").body, &status)
+	return status.IgnoredFields
+}
+
+func (c registrations) record() any { return c.root.must(200, "GET", edge1, "").decoded(c.root.t) }
+
+// allow gives the installer of edge-1 an allowance.
+func (c registrations) allow(status int, writable string) {
+	c.root.t.Helper()
+	c.root.must(status, "PUT", "/v2/role-bindings/installer", `{"metadata":{"name":"installer"},"spec":{"role":"installer","cluster":"acme/edge-1",
+		"subjects":[{"user":"`+c.issuer.URL+`#installer"}],"allow":{`+writable+`}}}`)
+}
+
+func withAddresses(addresses string) string {
+	return strings.Replace(edge1Gateways, `"192.0.2.1"`, addresses, 1)
+}
+
+// TestDisallowedFieldsAreIgnored lets an installer registration each field that could change another cluster.
+func TestDisallowedFieldsAreIgnored(t *testing.T) {
+	c := startRegistrations(t)
+	record, bundles, revision := c.record(), c.root.bundles(""), c.root.store.State().Revision()
+	for fields, want := range map[string][]string{
+		`"region":"north","zone":"n-1"`:          {"region", "zone"},
+		`"allowUnauthenticated":true`:            {"allowUnauthenticated"},
+		`"network":"n2"`:                         {"network"},
+		`"trustDomain":"bank.example"`:           {"trustDomain"},
+		`"clusterDomain":"k8s.local"`:            {"clusterDomain"},
+		`"dns":{}`:                               {"dns"},
+		`"authorities":["hub.example"]`:          {"authorities"},
+		`"dataPlane":"ambient","delivery":"xds"`: {"dataPlane", "delivery"},
+		`"istio":{"version":"1.10.0"}`:           {"istio.version"},
+		`"istio":{"rootNamespace":"shop"}`:       {"istio.rootNamespace"},
+		withAddresses(`"203.0.113.66"`):          {"gateways"},
+		``:                                       nil,
+	} {
+		diff(t, "the ignored fields for "+fields, want, c.send(fields))
+	}
+	answer := c.installer.must(200, "POST", edge1+"/bundle", c.registration(`"region":"north","zone":"n-1"`))
+	diff(t, "warning", `299 - "ignored the installer's change to region, zone`+registrationRemedy+`"`, answer.header.Get("Warning"))
+	diff(t, "the installer's bundle", c.installer.must(200, "GET", edge1+"/bundle", "").body, answer.body)
+	pairs := c.installer.must(201, "POST", edge1+"/kv-pairs", `{"istioIngressGatewayAddress":"203.0.113.66"}`)
+	diff(t, "warnings", []any{"ignored the installer's change to gateways" + registrationRemedy}, pairs.member(t, "warnings"))
+	diff(t, "record", record, c.record())
+	diff(t, "bundles", bundles, c.root.bundles(""))
+	diff(t, "revision", revision, c.root.store.State().Revision())
+
+	diff(t, "beside local fields", []string{"region"}, c.send(`"region":"north","ipFamilies":["IPv4"],"istio":{"revision":"canary"}`))
+	spec := record.(map[string]any)["spec"].(map[string]any)
+	spec["ipFamilies"], spec["istio"] = []any{"IPv4"}, map[string]any{"revision": "canary"}
+	diff(t, "the record with local fields", spec, c.record().(map[string]any)["spec"])
+}
+
+// TestInstallerHasNoOtherWayToItsRecord tries to write the record, the labels and the allowance on all other routes.
+func TestInstallerHasNoOtherWayToItsRecord(t *testing.T) {
+	c := startRegistrations(t)
+	c.send(`"region":"north"`)
+	c.root.must(201, "POST", "/v2/role-bindings", `{"metadata":{"name":"both"},"spec":{"role":"editor","project":"*","subjects":[{"user":"`+c.issuer.URL+`#installer"}]}}`)
+	before := c.root.store.State()
+	const cluster = `{"metadata":{"name":"edge-1","labels":{"tier":"core"}},"spec":{"region":"north"}}`
+	const binding = `{"metadata":{"name":"more"},"spec":{"role":"installer","cluster":"acme/edge-1","subjects":[{"user":"x"}],"allow":{"fields":["region"]}}}`
+	for _, r := range [][3]string{
+		{"POST", edge1 + "/bundle", cluster},
+		{"PUT", edge1, cluster},
+		{"PATCH", edge1, cluster},
+		{"POST", clustersPath, cluster},
+		{"POST", edge1 + "/rollback", `{"resourceVersion":"1"}`},
+		{"POST", edge1 + "/add", `{"cluster":` + cluster + `}`},
+		{"POST", edge1 + "/labels", `{"clusterLabel":"core"}`},
+		{"POST", "/v2/transactions", tx(op("PUT", edge1, `,"body":`+cluster))},
+		{"POST", "/v2/role-bindings", binding},
+	} {
+		c.installer.must(403, r[0], r[1], r[2])
+	}
+	c.installer.must(200, "POST", edge1+"/bundle", c.registration(`"region":"north"`)) // an editor of all projects is no admin
+	if c.root.store.State() != before {
+		t.Error("the store has changed")
+	}
+}
+
+// TestIgnoredFieldsInStatus checks that a field is listed until the record has the claimed value or is deleted.
+func TestIgnoredFieldsInStatus(t *testing.T) {
+	c := startRegistrations(t)
+	c.send(`"region":"north","zone":"n-1"`)
+	c.root.must(200, "PATCH", edge1, `{"spec":{"region":"north","zone":"other"}}`, mergePatchHeader)
+	diff(t, "after an admin's write", []string{"zone"}, c.ignored())
+
+	c.send(`"zone":"z"`)
+	c.root.must(204, "DELETE", groupPath+"?cascade=true", "")
+	c.root.must(204, "DELETE", edge1, "")
+	c.root.must(201, "PUT", edge1, `{"metadata":{"name":"edge-1"}}`)
+	diff(t, "ignored for a new cluster of the same name", []string(nil), c.ignored())
+}
+
+// TestIgnoredFieldsSurviveRestore restores a backup into a new store.
+func TestIgnoredFieldsSurviveRestore(t *testing.T) {
+	c, restored := startRegistrations(t), registrations{root: start(t)}
+	c.send(`"region":"north"`)
+	restored.root.must(200, "POST", "/v2/backup?store="+restored.root.store.State().StoreID(), c.root.must(200, "GET", "/v2/backup", "").body, "Content-Type: application/octet-stream")
+	diff(t, "ignored", []string{"region"}, restored.ignored())
+}
+
+// TestRegistrationCantChangeQuarantine checks that an installer can neither start nor end a quarantine.
+func TestRegistrationCantChangeQuarantine(t *testing.T) {
+	c := startRegistrations(t)
+	c.installer.must(200, "POST", edge1+"/bundle", `{"metadata":{"description":"x","quarantinedAt":"2026-01-01T00:00:00Z"},"spec":{}}`)
+	diff(t, "quarantined by its installer", false, c.root.store.State().IsQuarantined(edge1))
+	c.root.must(200, "PUT", edge1+"/quarantine", "")
+	c.installer.must(403, "POST", edge1+"/bundle", c.registration(""))
+}
+
+// TestWritableFields checks which registrations the writable fields let pass.
+func TestWritableFields(t *testing.T) {
+	c := startRegistrations(t)
+	const ranges, version = `"gatewayCIDRs":["198.51.100.0/28"]`, `"fields":["istio.version"]`
+	second := func(address string) string {
+		return strings.Replace(edge1Gateways, `}]`, `},{"name":"in","role":"ingress","addresses":["`+address+`"]}]`, 1)
+	}
+	for _, test := range []struct {
+		writable, record, registration string
+		ignored                        []string
+	}{
+		{`"fields":["zone"]`, "", `"region":"r","zone":"z"`, []string{"region"}},
+		{ranges, "", withAddresses(`"192.0.2.1","198.51.100.15"`), nil},
+		{ranges, "", withAddresses(`"198.51.100.15","198.51.100.16"`), []string{"gateways"}},
+		{ranges, "", withAddresses(`"::ffff:203.0.113.66"`), []string{"gateways"}},
+		{ranges, "", withAddresses(`"gateway.example"`), []string{"gateways"}},
+		{ranges, "", withAddresses(`"198.51.100.1"],"ports":{"tls":22},"tcpPorts":[`), []string{"gateways"}},
+		{ranges, "", second("198.51.100.1"), []string{"gateways"}},
+		{ranges + `,"fields":["gateways"]`, "", second("198.51.100.1"), nil},
+		{ranges + `,"fields":["gateways"]`, "", second("192.0.2.1"), []string{"gateways"}},
+		{`"fields":["gateways"]`, "", second("203.0.113.66"), nil},
+		{version, `"istio":{"version":"1.30.0"}`, `"istio":{"version":"1.31.2"}`, nil},
+		{version, `"istio":{"version":"1.30.0"}`, `"istio":{"version":"1.29.9"}`, []string{"istio.version"}},
+		{version, "", `"istio":{"version":"1.29.9"}`, []string{"istio.version"}},
+	} {
+		c.allow(200, test.writable)
+		c.root.must(200, "PUT", edge1+"?confirm=true", `{"metadata":{"name":"edge-1"},`+c.registration(test.record)[1:])
+		diff(t, fmt.Sprint("the ignored fields with ", test), test.ignored, c.send(test.registration))
+	}
+	c.allow(422, `"fields":["labels"]`)
+	c.allow(422, `"gatewayCIDRs":["198.51.100.1/8"]`)
+}
+
+// TestClusterRegistersWithDefaults lets the installer of a new cluster send its first record.
+func TestClusterRegistersWithDefaults(t *testing.T) {
+	c := startRegistrations(t)
+	c.root.must(201, "POST", "/v2/role-bindings", `{"metadata":{"name":"new"},"spec":{"role":"installer","cluster":"acme/new",
+		"subjects":[{"user":"`+c.issuer.URL+`#installer"}],"allow":{"fields":["network","region"]}}}`)
+	r := c.installer.must(201, "POST", clustersPath+"/new/bundle", `{"spec":{"network":"n3","trustDomain":"bank.example"}}`)
+	diff(t, "warning", `299 - "ignored the installer's change to trustDomain`+registrationRemedy+`"`, r.header.Get("Warning"))
+	diff(t, "record", parse(t, `{"network":"n3","trustDomain":"cluster.local","clusterDomain":"cluster.local","delivery":"both"}`),
+		c.root.must(200, "GET", clustersPath+"/new", "").member(t, "spec"))
+	diff(t, "with the allowance of another cluster", []string{"region"}, c.send(`"region":"north"`))
+}
+
+// TestClaimedReleaseRefusesNoWrite lets an installer registration an Istio that does not know a field of an admin's DENY.
+func TestClaimedReleaseRefusesNoWrite(t *testing.T) {
+	c := startRegistrations(t)
+	c.allow(200, `"fields":["istio.version"]`)
+	c.send(`"istio":{"version":"1.29.0"}`)
+	c.root.must(201, "POST", tgPath+"/istio-resources", istioResource("AuthorizationPolicy", "shop", `{"action":"DENY","rules":[{"from":[{"source":{"trustDomains":["old.example"]}}]}]}`))
+	if bundle := c.installer.must(200, "GET", edge1+"/bundle", "").body; !strings.Contains(bundle, "old.example") {
+		t.Errorf("the bundle lacks the DENY: %s", bundle)
+	}
+}
+
+// TestRegistrationsCantFloodTheStore repeats a registration, and then changes it without end.
+func TestRegistrationsCantFloodTheStore(t *testing.T) {
+	c := startRegistrations(t)
+	send := func(i int) int {
+		fields := fmt.Sprintf(`"region":"r%d"`, i/2) + fmt.Sprintf(`,"istio":{"revision":"r%d"}`, (i+1)/2) // they change in turn
+		return c.installer.do("POST", edge1+"/bundle?confirm=true", c.registration(fields), fmt.Sprint("Idempotency-Key: ", time.Now().UnixNano())).status
+	}
+	var got []int
+	for i := range 12 {
+		got = append(got, send(i))
+	}
+	diff(t, "statuses", []int{200, 200, 200, 200, 200, 200, 200, 200, 200, 200, 409, 409}, got)
+	before := c.root.store.State()
+	diff(t, "the last claim again", 200, send(9))
+	if c.root.store.State() != before {
+		t.Error("a claim without news was stored")
+	}
+	c.passed.Add(int64(6 * time.Minute))
+	diff(t, "after an interval", []int{200, 409}, []int{send(10), send(11)})
+}
+
+// TestRegistrationLeavesRolloutAlone sends a local field while an admin rolls out a change of the same record.
+func TestRegistrationLeavesRolloutAlone(t *testing.T) {
+	c := startRegistrations(t)
+	rollout := c.root.must(202, "PUT", edge1+withStrategy(`{"waves":[{"clusters":["acme/edge-2"]}]}`), `{"metadata":{"name":"edge-1"},`+c.registration(withAddresses(`"192.0.2.7"`))[1:]).header.Get("Location")
+	diff(t, "ignored", []string{"istio.revision"}, c.send(`"istio":{"revision":"canary"}`))
+	diff(t, "phase", "Progressing", c.root.must(200, "GET", rollout, "").member(t, "phase"))
+}

@@ -1,0 +1,29 @@
+package accesstest
+
+import (
+	"testing"
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/access"
+)
+
+// NewAgentCA returns a new CA for the certificates of agents.
+func NewAgentCA(t testing.TB, now time.Time) *access.CA {
+	t.Helper()
+	ca, err := access.NewCA(now)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return ca
+}
+
+// SpecOf returns an agent CA as the store keeps it.
+func SpecOf(t testing.TB, ca *access.CA) *intent.AgentCASpec {
+	t.Helper()
+	spec, err := ca.Spec()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return spec
+}

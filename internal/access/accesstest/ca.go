@@ -1,0 +1,93 @@
+package accesstest
+
+import (
+	"crypto/rand"
+	"crypto/tls"
+	"crypto/x509"
+	"net"
+	"net/url"
+	"testing"
+	"time"
+)
+
+// CA is a CA for servers and clients on this machine.
+type CA struct {
+	CAFile string // PEM
+	Pool   *x509.CertPool
+
+	t    testing.TB
+	pair tls.Certificate
+}
+
+// NewCA returns a CA with a new key.
+func NewCA(t testing.TB) *CA {
+	t.Helper()
+	a := &CA{t: t, Pool: x509.NewCertPool()}
+	a.pair = a.sign(&x509.Certificate{IsCA: true, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageCertSign})
+	a.CAFile = writePEM(t, "ca.pem", "CERTIFICATE", a.pair.Certificate[0])
+	a.Pool.AddCert(a.pair.Leaf)
+	return a
+}
+
+// ClientCertificate signs a client certificate with the names in a template. Unless
+// the template says otherwise, it is valid for an hour.
+func (a *CA) ClientCertificate(template *x509.Certificate) tls.Certificate {
+	a.t.Helper()
+	template.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}
+	return a.sign(template)
+}
+
+// EdgeCertificate signs a client certificate that has the role edge for a cluster,
+// written provider/cluster.
+func (a *CA) EdgeCertificate(cluster string) tls.Certificate {
+	a.t.Helper()
+	return a.ClientCertificate(&x509.Certificate{URIs: []*url.URL{{Scheme: "spiffe", Host: "mesh.example", Path: "/edge/" + cluster}}})
+}
+
+// ServerCertificate signs a server certificate for this machine and some more names.
+func (a *CA) ServerCertificate(names ...string) tls.Certificate {
+	a.t.Helper()
+	return a.sign(&x509.Certificate{
+		DNSNames: append(names, "localhost"), IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)},
+		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth},
+	})
+}
+
+// ServerFiles writes a new [CA.ServerCertificate] and its key.
+func (a *CA) ServerFiles(names ...string) (certFile, keyFile string) {
+	a.t.Helper()
+	return a.WriteFiles(a.ServerCertificate(names...))
+}
+
+// WriteFiles writes a certificate and its key.
+func (a *CA) WriteFiles(pair tls.Certificate) (certFile, keyFile string) {
+	a.t.Helper()
+	key, err := x509.MarshalPKCS8PrivateKey(pair.PrivateKey)
+	if err != nil {
+		a.t.Fatal(err)
+	}
+	return writePEM(a.t, "cert.pem", "CERTIFICATE", pair.Certificate[0]), writePEM(a.t, "key.pem", "PRIVATE KEY", key)
+}
+
+// sign signs a certificate with a new key. The first certificate, the CA's
+// own, signs itself.
+func (a *CA) sign(template *x509.Certificate) tls.Certificate {
+	a.t.Helper()
+	key := NewKey(a.t) // x509 chooses a random serial number.
+	if template.NotAfter.IsZero() {
+		template.NotBefore, template.NotAfter = time.Now().Add(-time.Minute), time.Now().Add(time.Hour)
+	}
+	parent, signer := a.pair.Leaf, a.pair.PrivateKey
+	if parent == nil {
+		parent, signer = template, key
+	}
+	der, err := x509.CreateCertificate(rand.Reader, template, parent, key.Public(), signer)
+	if err != nil {
+		a.t.Fatal(err)
+	}
+	leaf, err := x509.ParseCertificate(der)
+	if err != nil {
+		a.t.Fatal(err)
+	}
+	return tls.Certificate{Certificate: [][]byte{der}, PrivateKey: key, Leaf: leaf}
+}

@@ -1,0 +1,249 @@
+package access_test
+
+import (
+	"crypto/rand"
+	"crypto/rsa"
+	"crypto/tls"
+	"crypto/x509"
+	"encoding/pem"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/rules"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// mustIssue returns the certificate of an agent with a new key.
+func mustIssue(t *testing.T, a *access.CA, cluster string, now time.Time) *x509.Certificate {
+	t.Helper()
+	certificate, err := a.IssueEdgeCertificate(cluster, accesstest.NewKey(t).Public(), now)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return certificate
+}
+
+func pemOf(kind string, der []byte) string {
+	return string(pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: der}))
+}
+
+// TestEdgeCertificate issues a certificate after the CA was stored and read again.
+// A server that trusts the CA must take the certificate for the cluster's.
+func TestEdgeCertificate(t *testing.T) {
+	now := time.Now()
+	spec := accesstest.SpecOf(t, accesstest.NewAgentCA(t, now))
+	a, err := access.ParseCA(spec)
+	if err != nil {
+		t.Fatal(err)
+	}
+	certificate := mustIssue(t, a, "acme/shop-1", now)
+	pool := x509.NewCertPool()
+	pool.AddCert(a.Certificates[0])
+	chains, err := certificate.Verify(x509.VerifyOptions{Roots: pool, CurrentTime: now, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := certificate.Verify(x509.VerifyOptions{Roots: pool, CurrentTime: now, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}}); err == nil {
+		t.Error("the certificate of an agent is good for a server, too")
+	}
+	connection := &tls.ConnectionState{PeerCertificates: []*x509.Certificate{certificate}, VerifiedChains: chains}
+	id, err := newAuthenticator(t, func(*access.Config) {}).Authenticate(t.Context(), connection, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if id.Name != "spiffe://meshwright/edge/acme/shop-1" || certificate.Subject.String() != "" {
+		t.Errorf("the certificate names %q and %q", id.Name, certificate.Subject)
+	}
+	if diff := cmp.Diff([]string{"acme/shop-1"}, id.EdgeClusters(state.New())); diff != "" {
+		t.Errorf("clusters of the certificate (-want +got):\n%s", diff)
+	}
+	if got := certificate.NotAfter.Sub(certificate.NotBefore); got != 90*24*time.Hour {
+		t.Errorf("the certificate is valid for %s", got)
+	}
+}
+
+// TestEdgeCertificateEnds issues certificates when the CA is about to expire, and
+// afterwards.
+func TestEdgeCertificateEnds(t *testing.T) {
+	a := accesstest.NewAgentCA(t, time.Now())
+	end := a.Certificates[0].NotAfter
+	certificate := mustIssue(t, a, "acme/a", end.Add(-time.Hour))
+	if !certificate.NotAfter.Equal(end) {
+		t.Errorf("the certificate is valid until %s, its authority until %s", certificate.NotAfter, end)
+	}
+	if _, err := a.IssueEdgeCertificate("acme/a", accesstest.NewKey(t).Public(), end); err == nil || !strings.Contains(err.Error(), "has expired on") {
+		t.Errorf("an authority that has expired: %v", err)
+	}
+}
+
+func TestEdgeCertificateRefuses(t *testing.T) {
+	a := accesstest.NewAgentCA(t, time.Now())
+	other, err := rsa.GenerateKey(rand.Reader, 2048)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := a.IssueEdgeCertificate("acme/a", other.Public(), time.Now()); err == nil || !strings.Contains(err.Error(), "P-256") {
+		t.Errorf("an RSA key: %v", err)
+	}
+	for _, cluster := range []string{"", "acme", "acme/a/b", "acme/a?b"} {
+		if _, err := a.IssueEdgeCertificate(cluster, accesstest.NewKey(t).Public(), time.Now()); err == nil {
+			t.Errorf("the cluster %q gets a certificate", cluster)
+		}
+	}
+}
+
+// TestParseCA reads a CA with an earlier one, and refuses those that can't issue
+// certificates.
+func TestParseCA(t *testing.T) {
+	now := time.Now()
+	spec, earlier := accesstest.SpecOf(t, accesstest.NewAgentCA(t, now)), accesstest.NewAgentCA(t, now)
+	certificate, key := spec.Certificate, spec.PrivateKey
+	both, err := access.ParseCA(&intent.AgentCASpec{Certificate: certificate + accesstest.SpecOf(t, earlier).Certificate, PrivateKey: key})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(both.Certificates) != 2 || !both.Certificates[1].Equal(earlier.Certificates[0]) {
+		t.Errorf("the authority has the certificates %v", both.Certificates)
+	}
+	edgeKey := accesstest.NewKey(t)
+	edge, err := earlier.IssueEdgeCertificate("acme/a", edgeKey.Public(), now)
+	if err != nil {
+		t.Fatal(err)
+	}
+	edgePEM := pemOf("CERTIFICATE", edge.Raw)
+	edgeKeyDER, err := x509.MarshalPKCS8PrivateKey(edgeKey)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, test := range map[string]struct{ certificates, key, want string }{
+		"another key":        {certificate, accesstest.SpecOf(t, earlier).PrivateKey, "do not belong together"},
+		"no key":             {certificate, "", "do not belong together"},
+		"no certificate":     {"", key, "do not belong together"},
+		"that of an agent":   {edgePEM, pemOf("PRIVATE KEY", edgeKeyDER), "certificate 0 is not that of an authority"},
+		"an agent's as well": {certificate + edgePEM, key, "certificate 1 is not that of an authority"},
+	} {
+		if _, err := access.ParseCA(&intent.AgentCASpec{Certificate: test.certificates, PrivateKey: test.key}); err == nil || !strings.Contains(err.Error(), test.want) {
+			t.Errorf("%s: %v, want %q", name, err, test.want)
+		}
+	}
+}
+
+// TestSign checks that a signature is good for one message, one purpose and one signer.
+func TestSign(t *testing.T) {
+	a, other := accesstest.NewAgentCA(t, time.Now()), accesstest.NewAgentCA(t, time.Now())
+	message := []byte("revision 7")
+	signature, err := a.Sign(access.CheckpointSignature, message)
+	if err != nil {
+		t.Fatal(err)
+	}
+	both := append(other.Certificates[:1:1], a.Certificates...)
+	if err := access.VerifySignature(both, access.CheckpointSignature, message, signature); err != nil {
+		t.Error(err)
+	}
+	for name, err := range map[string]error{
+		"another message": access.VerifySignature(both, access.CheckpointSignature, []byte("revision 8"), signature),
+		"another purpose": access.VerifySignature(both, access.RenewalSignature, message, signature),
+		"another signer":  access.VerifySignature(other.Certificates, access.CheckpointSignature, message, signature),
+		"no signature":    access.VerifySignature(both, access.CheckpointSignature, message, nil),
+	} {
+		if err == nil {
+			t.Errorf("%s: the signature is valid", name)
+		}
+	}
+}
+
+// TestRevocation checks which certificates of a cluster count after its agents were
+// revoked, after the cluster was deleted and created again, and after the CA was
+// replaced.
+func TestRevocation(t *testing.T) {
+	now := time.Date(2026, 6, 1, 12, 0, 0, 0, time.UTC)
+	ca, next := accesstest.NewAgentCA(t, now), accesstest.NewAgentCA(t, now)
+	cluster := intent.ClusterPath("acme", "a")
+	apply := func(st *state.State, at time.Time, ops ...intent.Op) *state.State {
+		t.Helper()
+		changed, _, err := rules.Apply(st, rules.Command{Kind: rules.Transact, At: at, Ops: ops})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return changed
+	}
+	putCluster := intent.Op{Method: intent.Put, Path: cluster, Object: &intent.Object{Metadata: intent.Metadata{Name: "a"}, Spec: &intent.ClusterSpec{}}}
+	created := apply(state.New(), now, putCluster)
+	revoked := apply(created, now.Add(time.Hour), created.PutAgent(cluster, intent.AgentSpec{CertificatesValidFrom: now.Add(time.Hour)}))
+	deleted := apply(revoked, now.Add(2*time.Hour), intent.Op{Method: intent.Delete, Path: cluster})
+	recreated := apply(deleted, now.Add(2*time.Hour), putCluster)
+
+	own := newAuthenticator(t, func(c *access.Config) { c.Now = func() time.Time { return now } })
+	for _, test := range []struct {
+		issuedAfter time.Duration
+		want        string // the sets in which the certificate of an agent counts, and that of another CA
+	}{
+		{-time.Second, "; created"},
+		{0, "created; created"},
+		{time.Hour - time.Second, "created; created"},
+		{time.Hour, "created revoked; created revoked recreated"},
+		{2 * time.Hour, "created revoked recreated; created revoked recreated"},
+	} {
+		certificate := mustIssue(t, ca, "acme/a", now.Add(test.issuedAfter))
+		agent, err := ca.IdentifyAgent(certificate, now.Add(3*time.Hour))
+		if err != nil {
+			t.Fatal(err)
+		}
+		other, err := own.Authenticate(t.Context(), connection(tls.Certificate{Leaf: certificate}), nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var counts [2][]string
+		for _, st := range []struct {
+			name string
+			*state.State
+		}{{"created", created}, {"revoked", revoked}, {"recreated", recreated}} {
+			if !agent.IsRevoked(st.State, ca) {
+				counts[0] = append(counts[0], st.name)
+			}
+			if !other.IsRevoked(st.State, ca) {
+				counts[1] = append(counts[1], st.name)
+			}
+		}
+		if got := strings.Join(counts[0], " ") + "; " + strings.Join(counts[1], " "); got != test.want {
+			t.Errorf("issued after %s: counts in %q, want %q", test.issuedAfter, got, test.want)
+		}
+		if !agent.IsRevoked(deleted, ca) || !agent.IsRevoked(created, next) || !agent.IsRevoked(created, nil) {
+			t.Error("the certificate counts for a deleted cluster, or for another authority")
+		}
+	}
+}
+
+// TestIdentifyAgent refuses certificates that are expired, not valid yet, of another
+// CA, and not those of agents.
+func TestIdentifyAgent(t *testing.T) {
+	now := time.Now()
+	a := accesstest.NewAgentCA(t, now)
+	certificate := mustIssue(t, a, "acme/a", now)
+	for name, test := range map[string]struct {
+		ca   *access.CA
+		at   time.Time
+		want string
+	}{
+		"valid":                       {a, now, ""},
+		"a hub's clock is behind":     {a, now.Add(-time.Minute), ""},
+		"a hub's clock is wrong":      {a, now.Add(-10 * time.Minute), "has expired"},
+		"expired":                     {a, now.Add(91 * 24 * time.Hour), "has expired: start the agent with a new join token"},
+		"of another authority":        {accesstest.NewAgentCA(t, now), now, "of no authority that this server trusts"},
+		"of an authority that is old": {a, now.Add(11 * 365 * 24 * time.Hour), "has expired"},
+	} {
+		id, err := test.ca.IdentifyAgent(certificate, test.at)
+		if test.want == "" && (err != nil || id.EdgeCluster() != "/v2/cluster-providers/acme/clusters/a") || test.want != "" && (err == nil || !strings.Contains(err.Error(), test.want)) {
+			t.Errorf("%s: %v, %v; want %q", name, id, err, test.want)
+		}
+	}
+	if _, err := a.IdentifyAgent(a.Certificates[0], now); err == nil {
+		t.Error("the authority itself is an agent")
+	}
+}

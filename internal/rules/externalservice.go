@@ -1,0 +1,39 @@
+package rules
+
+import (
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// checkExternalServiceOrResource checks an external service or Istio resource against the other
+// objects.
+func (tx *txn) checkExternalServiceOrResource(o *intent.Object) error {
+	if o.Kind() == intent.KindExternalService {
+		return tx.checkExternalService(o)
+	}
+	return tx.checkResource(o)
+}
+
+// checkExternalService requires that an outside host has one meaning per namespace and
+// cluster, and is not a name inside the mesh.
+//
+// External services of the same host share one ServiceEntry. Istiod merges several only
+// if they are alike, and of several DestinationRules it uses the policy of one.
+// So external services of one host may differ only in their apps, ports and credentials.
+func (tx *txn) checkExternalService(o *intent.Object) error {
+	spec := o.Spec.(*intent.ExternalServiceSpec)
+	var v field.Violations
+	at := v.In("spec").In("externalServiceName")
+	host := spec.ExternalServiceName
+	for other := range tx.next.ServicesOwningHost(host) {
+		at.Add("host %q is the global name of %s: call that as its client", host, other)
+	}
+	if service := state.ServiceOfHost(host); service != "" {
+		for other := range tx.next.Lookup(state.ByService, service) {
+			at.Add("host %q is the Kubernetes name of the service of %s: call that as its client", host, other)
+		}
+	}
+	tx.checkAddresses(spec.Endpoints, v.In("spec").In("endpoints"))
+	return tx.checkConflicts(o, &v)
+}

@@ -1,0 +1,116 @@
+package rules
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// These limit what an installer can add to the store and its history. After a burst, it may change its registration
+// once in each interval.
+const (
+	registrationBurst    = 10
+	registrationInterval = 6 * time.Minute
+)
+
+// IsRegistration reports whether a command writes a cluster, and is not an admin's.
+func IsRegistration(s *state.State, c Command) bool {
+	if c.Kind != Transact || !slices.ContainsFunc(c.Ops, func(op intent.Op) bool { return op.Path.Kind() == intent.KindCluster }) {
+		return false
+	}
+	if c.Authorization == nil {
+		return c.Confined
+	}
+	return !s.HasRole(c.By, c.Authorization.Groups, intent.RoleRequirement{Roles: []intent.Role{intent.Admin}})
+}
+
+// writeRegistration applies the record that an installer has sent, whatever the route. The fields that it may change
+// are written, and the others are ignored and listed in the cluster's status, which creates no revision.
+func (tx *txn) writeRegistration(c Command, r *Result) error {
+	op := c.Ops[0]
+	if err := checkRegistration(tx.base, c); err != nil {
+		return withOp(err, 0, op.Path)
+	}
+	var ignored map[string]string
+	op.Object, ignored = splitRegistration(tx.base, c)
+	c.Ops = []intent.Op{op}
+	if err := tx.changeObjects(c, r); err != nil {
+		return err
+	}
+	changes := tx.Changes()
+	if slices.ContainsFunc(changes, func(c state.Change) bool { return c.Path.Kind() == intent.KindRollout }) {
+		return withOp(intent.Errorf(intent.Conflict, "the record contradicts a rollout: try again when that has ended"), 0, op.Path)
+	}
+
+	last := cmp.Or(tx.base.Registration(op.Path), &intent.RegistrationStatus{})
+	if maps.Equal(ignored, last.Ignored) && len(changes) == 0 {
+		return nil
+	}
+	if due := last.RefilledAt.Add(-(registrationBurst - 1) * registrationInterval); tx.at.Before(due) {
+		return withOp(intent.Errorf(intent.Conflict, "an installer may change its claim %d times in a row, and then once in %s: try again at %s",
+			registrationBurst, registrationInterval, due.Add(time.Second).Format(time.RFC3339)), 0, op.Path)
+	}
+	refilledAt := tx.at.Add(max(last.RefilledAt.Sub(tx.at), 0) + registrationInterval)
+	tx.PutRegistration(&intent.RegistrationStatus{Cluster: op.Path, Ignored: ignored, RefilledAt: refilledAt})
+	return nil
+}
+
+// checkRegistration refuses a registration that is more than one record, or that changes the labels. Groups place their apps,
+// with their keys, by label, so an installer could otherwise choose the apps and keys that its cluster receives.
+func checkRegistration(s *state.State, c Command) error {
+	op, rejection := c.Ops[0], intent.Errorf(intent.Forbidden, "%s has no role that allows this", c.By)
+	if len(c.Ops) > 1 || op.Method != intent.Put || op.State != nil || c.Rollout != nil {
+		return rejection
+	}
+	if err := checkShape(op); err != nil {
+		return err
+	}
+	if !maps.Equal(s.RecordOrDefault(op.Path).Metadata.Labels, op.Object.Metadata.Labels) {
+		rejection.Violations = []field.Violation{{Field: "/metadata/labels", Message: "decide which apps are placed on the cluster: only an admin may change them"}}
+		return rejection
+	}
+	return nil
+}
+
+// splitRegistration returns the record after a registration, and the ignored fields. All fields are ignored while a rollout changes
+// the record, because a write would take the record out of the rollout.
+func splitRegistration(s *state.State, c Command) (*intent.Object, map[string]string) {
+	cluster, claimed := c.Ops[0].Path, c.Ops[0].Object
+	old := s.RecordOrDefault(cluster)
+	record, registration := old.Spec.(*intent.ClusterSpec), claimed.Spec.(*intent.ClusterSpec)
+	isRollingOut := len(s.RolloutsAt(cluster)) > 0
+	var allowed []string
+	ignored := map[string]string{}
+	for _, name := range intent.ClusterFields {
+		switch digest := registration.FieldDigest(name); {
+		case digest == record.FieldDigest(name):
+		case !isRollingOut && canWriteField(s, c, name, record, registration):
+			allowed = append(allowed, name)
+		default:
+			ignored[name] = digest
+		}
+	}
+	next := *old
+	if !isRollingOut {
+		next.Metadata = claimed.Metadata
+	}
+	if len(allowed) > 0 {
+		next.Spec = record.WithFields(registration, allowed)
+	}
+	return &next, ignored
+}
+
+// canWriteField reports whether the author of a registration may change a field.
+func canWriteField(s *state.State, c Command, name string, record, registration *intent.ClusterSpec) bool {
+	for b := range s.RoleBindings(c.By, cmp.Or(c.Authorization, &state.Authorization{}).Groups) {
+		if b.Cluster == c.Ops[0].Path.ClusterName() && b.Allow.Allows(name, record, registration) {
+			return true
+		}
+	}
+	return slices.Contains(intent.LocalClusterFields, name)
+}

@@ -1,0 +1,151 @@
+package rules
+
+import (
+	"encoding/json"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// defaultAuthorization fills in the authorization of a service.
+func defaultAuthorization(o *intent.Object) {
+	in, ok := o.Spec.(*intent.ServiceSpec)
+	if !ok || in.Authorization != "" {
+		return
+	}
+	filled := *in
+	filled.Authorization = intent.AuthorizeClients
+	o.Spec = &filled
+}
+
+// checkAgreement refuses a service intent that contradicts another one of the same service.
+func (tx *txn) checkAgreement(in *intent.Object, v *field.Violations) {
+	for _, other := range tx.next.IntentsOfService(in) {
+		if other.Path != in.Path {
+			intent.CheckAgreement(in, other, tx.next.Host, v)
+		}
+	}
+}
+
+// checkService requires that the service intent's global host belongs to its service alone, that
+// no other service intent of the service contradicts it, and that it has no new [Conflict].
+func (tx *txn) checkService(in *intent.Object) error {
+	if err := tx.checkServiceSize(in); err != nil {
+		return err
+	}
+	spec := in.Spec.(*intent.ServiceSpec)
+	host := tx.next.Host(in)
+	var v field.Violations
+	name := "globalName"
+	if spec.GlobalName == "" {
+		name = "serviceName"
+	}
+	at := v.In("spec").In(name)
+	if msg := field.CheckHost(host); msg != "" {
+		at.Add("the global name would be %s", msg)
+	}
+	for other := range tx.next.ServicesOwningHost(host) {
+		if !intent.IsSameService(in, tx.next.Get(other)) {
+			at.Add("host %q is claimed by %s: choose another globalName, or add the port to that intent's ports", host, other)
+		}
+	}
+	for other := range tx.next.Lookup(state.ByEntryHost, host) {
+		at.Add("host %q is claimed by the ServiceEntry in %s", host, other)
+	}
+	for other := range tx.next.Lookup(state.ByRuleHost, host) {
+		at.Add("host %q has the DestinationRule in %s, and istiod would follow the older of two: move its settings to trafficPolicy, and delete it", host, other)
+	}
+	for other := range tx.next.Lookup(state.ByExternalServiceHost, host) {
+		at.Add("host %q is declared as an external service by %s", host, other)
+	}
+	if spec.PerClusterNames {
+		for other := range tx.next.Lookup(state.ByInstanceHost, host) {
+			v.In("spec").In("perClusterNames").Add("%s has a host of the form {cluster}.{provider}.%s: choose another globalName", other, host)
+		}
+	}
+	service := tx.next.Namespace(in.Path) + "/" + spec.ServiceName
+	for other := range tx.next.Lookup(state.ByExternalServiceName, service) {
+		v.In("spec").In("serviceName").Add("service %s is declared as an external service by %s", service, other)
+	}
+	tx.checkAgreement(in, v.In("spec"))
+	tx.checkKubernetesName(in, v.In("spec"))
+	if err := tx.checkConflicts(in, &v); err != nil {
+		return err
+	}
+	if err := tx.checkScope(in); err != nil {
+		return err
+	}
+	return tx.checkRoutingRules(in)
+}
+
+// maxServiceSize limits the product of a service's lists. Each client namespace receives a copy of
+// each route for each port, so a small request could otherwise generate gigabytes.
+const maxServiceSize = 50_000
+
+// checkServiceSize rejects a service that exceeds [maxServiceSize]. The size does not depend on
+// clusters, so a service that was accepted once stays valid as the fleet grows.
+func (tx *txn) checkServiceSize(in *intent.Object) error {
+	var clients, routes int
+	ports := map[int]bool{}
+	for _, service := range tx.next.IntentsOfService(in) {
+		for _, port := range service.Spec.(*intent.ServiceSpec).AllPorts() {
+			ports[port.Port] = true
+		}
+		for client := range tx.next.List(intent.KindClient, service.Path) {
+			clients += max(1, len(client.Spec.(*intent.ClientSpec).Namespaces))
+		}
+		for rule := range tx.next.RoutingRules(service.Path) {
+			text, err := json.Marshal(rule.Spec)
+			if err != nil {
+				return err
+			}
+			routes += max(1, len(rule.Spec.(*intent.RoutingRuleSpec).Match), len(text)/1024)
+		}
+	}
+
+	clients, routes = max(1, clients), max(1, routes)
+	size := int64(clients) * int64(len(ports)) * int64(routes)
+	if size <= maxServiceSize {
+		return nil
+	}
+	return intent.Errorf(intent.Invalid, "the service exceeds the service size limit of %d: clients (%d, counted once per namespace) x ports (%d) x routes (%d, counted once per match or per KiB) = %d: shorten one of these lists, or split the service",
+		maxServiceSize, clients, len(ports), routes, size)
+}
+
+// checkKubernetesName refuses a global name that is the Kubernetes name of
+// another service. The clients' namespaces get a ServiceEntry for the global
+// name, which takes precedence over the Kubernetes service, so calls to that
+// service would arrive here.
+func (tx *txn) checkKubernetesName(in *intent.Object, v *field.Violations) {
+	spec, namespace := in.Spec.(*intent.ServiceSpec), tx.next.Namespace(in.Path)
+	words := strings.SplitN(tx.next.Host(in), ".", 4)
+	full := len(words) > 2 && words[2] == "svc"
+	if len(words) == 2 || full {
+		named := words[1] + "/" + words[0]
+		if own := named == namespace+"/"+spec.ServiceName; full && !own {
+			v.In("globalName").Add("%q is the Kubernetes name of service %s: choose another globalName", spec.GlobalName, named)
+		} else if !own {
+			for other := range tx.next.Lookup(state.ByService, named) {
+				v.In("globalName").Add("%q is a Kubernetes name of the service of %s: choose another globalName", spec.GlobalName, other)
+			}
+		}
+	}
+	for other := range tx.next.Lookup(state.ByHost, spec.ServiceName+"."+namespace) {
+		if !intent.IsSameService(in, tx.next.Get(other)) {
+			v.In("serviceName").Add("%s.%s, a Kubernetes name of the service, is the global name of %s", spec.ServiceName, namespace, other)
+		}
+	}
+}
+
+// checkScope refuses a split by cluster for a service whose calls stay in their cluster.
+func (tx *txn) checkScope(in *intent.Object) error {
+	if tx.next.Visibility(in).Scope() != intent.ScopeCluster {
+		return nil
+	}
+	if rule := tx.next.RuleSplittingByCluster(in); rule != "" {
+		return intent.Errorf(intent.Conflict, "the routing rule %s splits calls by cluster, and with scope cluster no call leaves its own: take the clusters out of the split, or widen the scope", rule)
+	}
+	return nil
+}

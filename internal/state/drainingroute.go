@@ -1,0 +1,209 @@
+package state
+
+import (
+	"cmp"
+	"iter"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent"
+)
+
+// A draining route keeps routes at east-west gateways for callers whose clusters lack a write, see
+// [intent.DrainingRouteSpec]. The command that removes the routes makes it, and package
+// clusters/draining deletes it.
+
+// PodsOf returns the pods of a service.
+func (s *State) PodsOf(service *intent.Object) intent.AppPods {
+	spec := service.Spec.(*intent.ServiceSpec)
+	return intent.AppPods{Group: service.Path.Group(), App: spec.App, Namespace: s.Namespace(service.Path), AppLabel: spec.AppLabel}
+}
+
+// ServicesOfPods returns the services of an app that select some pods, in path order.
+func (s *State) ServicesOfPods(pods intent.AppPods) (out []*intent.Object) {
+	for o := range s.ServicesSelecting(pods.Namespace, pods.AppLabel) {
+		if o.Path.Group() == pods.Group && o.Spec.(*intent.ServiceSpec).App == pods.App {
+			out = append(out, o)
+		}
+	}
+	return out
+}
+
+// DrainingRoutes returns the draining routes for the pods of a service, in path order.
+func (s *State) DrainingRoutes(service *intent.Object) []*intent.Object {
+	if s.Len(intent.KindDrainingRoute) == 0 {
+		return nil
+	}
+	return slices.Collect(s.objectsAt(s.Lookup(ByRetainedPods, s.PodsOf(service).Key())))
+}
+
+// DrainingRoutesWithServer yields the draining routes that have a cluster among their servers. For the cluster "" it
+// yields all that have servers.
+func (s *State) DrainingRoutesWithServer(cluster intent.Path) iter.Seq[intent.Path] {
+	return s.Lookup(ByRetainedServer, string(cluster))
+}
+
+func addDrainingRouteKeys(r *intent.DrainingRouteSpec, add func(Index, string)) {
+	add(ByRetainedPods, r.Pods.Key())
+	if len(r.Servers) > 0 {
+		add(ByRetainedServer, "")
+	}
+	for _, cluster := range r.Servers {
+		add(ByRetainedServer, string(cluster))
+	}
+	for _, service := range r.Services {
+		if service.Host != "" {
+			add(ByRetainedHost, service.Host)
+		}
+	}
+}
+
+// FormerServers returns the servers of a draining route on which its app no longer runs, in path order.
+func (s *State) FormerServers(r *intent.DrainingRouteSpec) []intent.Path {
+	if len(r.Servers) == 0 || len(s.ServicesOfPods(r.Pods)) == 0 {
+		return nil
+	}
+	current := s.ClustersOfApp(r.Pods.Group, r.Pods.App)
+	return slices.DeleteFunc(slices.Clone(r.Servers), func(cluster intent.Path) bool {
+		return s.Get(cluster) == nil || s.IsQuarantined(cluster) || contains(current, cluster)
+	})
+}
+
+// hostIndexes are the classes of the index by which an intent gives a host a meaning.
+var hostIndexes = []Index{ByHost, ByExternalServiceHost, ByEntryHost, ByRuleHost}
+
+// CanRetainHost reports whether a former global name of a service intent's service has no other meaning. The
+// Kubernetes name of a service always has one.
+func (s *State) CanRetainHost(service *intent.Object, host string) bool {
+	if strings.Contains(host+".", ".svc.") || slices.ContainsFunc(hostIndexes, func(c Index) bool { return s.has(c, host) }) {
+		return false
+	}
+	for o := range s.objectsAt(s.Lookup(ByRetainedHost, host)) {
+		r := o.Spec.(*intent.DrainingRouteSpec)
+		isOther := func(other intent.RetainedService) bool {
+			return other.Host == host && other.Name != service.Spec.(*intent.ServiceSpec).ServiceName
+		}
+		if r.Pods != s.PodsOf(service) || slices.ContainsFunc(r.Services, isOther) {
+			return false
+		}
+	}
+	return true
+}
+
+// DrainingRoutesWithHostOf returns the draining routes for which an object may decide [State.CanRetainHost].
+func (s *State) DrainingRoutesWithHostOf(o *intent.Object) (out []intent.Path) {
+	for _, key := range s.keysOf(o) {
+		if parts := strings.Split(key, "\x00"); Index(parts[0]) == ByRetainedHost || slices.Contains(hostIndexes, Index(parts[0])) {
+			out = slices.AppendSeq(out, s.Lookup(ByRetainedHost, parts[1]))
+		}
+	}
+	return out
+}
+
+// DrainingRouteCallers returns the clusters that may use the routes of a draining route, in path order. They are
+// those of the current clients: nobody waits for a client that was revoked. Callers must not modify the list.
+func (s *State) DrainingRouteCallers(r *intent.DrainingRouteSpec) []intent.Path {
+	var lists [][]intent.Path
+	for _, svc := range s.ServicesOfPods(r.Pods) {
+		visibility, spec := s.Visibility(svc), svc.Spec.(*intent.ServiceSpec)
+		if !spec.HasSidecar() {
+			continue
+		}
+		hasOtherNames := slices.ContainsFunc(r.Services, func(service intent.RetainedService) bool { return service.Name == spec.ServiceName })
+		var selectors []intent.ClusterSelector
+		for client := range s.List(intent.KindClient, svc.Path) {
+			selectors = append(selectors, s.clientPlacement(client))
+		}
+		if spec.ExternalSupport && visibility.scope != intent.ScopeDefault { // its ingress gateways call other clusters
+			selectors = append(selectors, visibility.servers)
+		}
+		for _, callers := range selectors {
+			if lists = append(lists, visibility.callersOfServers(callers, r)); hasOtherNames {
+				lists = append(lists, visibility.remoteCallers(callers))
+				for _, other := range s.DrainingRoutes(svc) { // their callers use the names, too
+					lists = append(lists, visibility.callersOfServers(callers, other.Spec.(*intent.DrainingRouteSpec)))
+				}
+			}
+		}
+	}
+	return UniteClusters(lists...)
+}
+
+// remoteCallers returns the clusters of a selector that may reach an instance on another cluster.
+func (r Visibility) remoteCallers(callers intent.ClusterSelector) []intent.Path {
+	switch {
+	case r.scope == intent.ScopeCluster || len(r.state.SelectClusters(r.servers)) == 0:
+		return nil
+	case r.scope == intent.ScopeDefault:
+		return r.clustersWithoutInstance(callers)
+	}
+	return slices.DeleteFunc(slices.Clone(r.state.SelectClusters(callers)), func(caller intent.Path) bool {
+		return !slices.ContainsFunc(r.ServersFor(caller), func(server intent.Path) bool { return server != caller })
+	})
+}
+
+// callersOfServers returns the clusters of a selector that reach another cluster only by the servers of a draining route.
+func (r Visibility) callersOfServers(callers intent.ClusterSelector, route *intent.DrainingRouteSpec) []intent.Path {
+	byValue := map[string][]intent.Path{} // the value is "" unless the scope is shared
+	for _, server := range r.state.FormerServers(route) {
+		if value, _ := r.scope.ValueOf(r.state.Get(server)); len(r.ServersFor(server)) > 0 {
+			byValue[value] = append(byValue[value], server)
+		}
+	}
+	var lists [][]intent.Path
+	if r.scope == intent.ScopeDefault {
+		lists = append(lists, CommonClusters(route.Callers, r.state.SelectClusters(callers)))
+	}
+	for _, value := range slices.Sorted(maps.Keys(byValue)) {
+		servers := byValue[value]
+		shared, _ := r.callersInScope(callers, servers[0])
+		if len(servers) == 1 && contains(shared, servers[0]) {
+			shared = slices.DeleteFunc(slices.Clone(shared), func(caller intent.Path) bool { return caller == servers[0] })
+		}
+		lists = append(lists, shared)
+	}
+	return UniteClusters(lists...)
+}
+
+// isRetainedOn reports whether a draining route has a cluster among the servers of the service.
+func (r Visibility) isRetainedOn(server intent.Path) bool {
+	return slices.ContainsFunc(r.state.DrainingRoutes(r.service), func(o *intent.Object) bool { return contains(o.Spec.(*intent.DrainingRouteSpec).Servers, server) })
+}
+
+// retainedCallers returns the clusters of a client that have got an instance of their own, and may still
+// call that on a server. Only the default scope depends on where the instances are, and it is no boundary: a
+// stated scope holds at once.
+func (r Visibility) retainedCallers(client *intent.Object, server intent.Path) (out []intent.Path) {
+	if r.scope != intent.ScopeDefault {
+		return nil
+	}
+	for _, o := range r.state.DrainingRoutes(r.service) {
+		if spec := o.Spec.(*intent.DrainingRouteSpec); contains(spec.Servers, server) {
+			out = UniteClusters(out, CommonClusters(spec.Callers, r.state.ClientClusters(client)))
+		}
+	}
+	return out
+}
+
+// DrainingRouteWait returns the revision that the callers of a draining route must confirm, and the time at which it
+// ends without them. While its rollout is active it does not end, and the time is zero.
+func (s *State) DrainingRouteWait(o *intent.Object) (since intent.Revision, until time.Time) {
+	rollout := s.Get(o.Spec.(*intent.DrainingRouteSpec).Rollout)
+	if IsActiveRollout(rollout) {
+		return o.Revision(), time.Time{}
+	}
+	last := slices.MaxFunc([]*intent.Object{o, cmp.Or(rollout, o)}, func(a, b *intent.Object) int { return cmp.Compare(a.Revision(), b.Revision()) })
+	return last.Revision(), last.Metadata.UpdatedAt.Add(intent.DrainingRouteLimit)
+}
+
+// Successor returns a service intent that describes the service which one of an older State did, or nil.
+func (s *State) Successor(old *State, service *intent.Object) *intent.Object {
+	for o := range s.objectsAt(s.Lookup(ByService, old.Namespace(service.Path)+"/"+service.Spec.(*intent.ServiceSpec).ServiceName)) {
+		if intent.IsSameService(service, o) {
+			return o
+		}
+	}
+	return s.Get(service.Path)
+}

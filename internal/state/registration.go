@@ -1,0 +1,46 @@
+package state
+
+import "github.com/meshwright/meshwright/api/intent"
+
+// RecordOrDefault returns the record of a cluster, or the one with which it would be registered.
+func (s *State) RecordOrDefault(cluster intent.Path) *intent.Object {
+	o := s.Get(cluster)
+	if o == nil {
+		o = &intent.Object{Path: cluster, Spec: &intent.ClusterSpec{}}
+		o.Normalize()
+	}
+	return o
+}
+
+// IgnoredFields returns the fields that were ignored in the last registration of a cluster's installer.
+// It omits a field once the record contains the claimed value.
+func (s *State) IgnoredFields(cluster intent.Path) []string {
+	status := s.Registration(cluster)
+	if status == nil {
+		return nil
+	}
+	record := s.RecordOrDefault(cluster).Spec.(*intent.ClusterSpec)
+	var names []string
+	for _, name := range intent.ClusterFields {
+		if digest, ok := status.Ignored[name]; ok && digest != record.FieldDigest(name) {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// Registration returns the result of the last write of a cluster's installer, or nil.
+//
+//go:noinline
+func (s *State) Registration(cluster intent.Path) *intent.RegistrationStatus {
+	track(s.reads, registrationSpace, cluster)
+	status, _ := get(s.registrations, cluster)
+	return status
+}
+
+// PutRegistration stores the result of an installer's write. It creates no revision.
+func (tx *Txn) PutRegistration(status *intent.RegistrationStatus) {
+	writable(tx, &tx.next.registrations).Set(status.Cluster, status)
+	track(tx.writes, registrationSpace, status.Cluster)
+	tx.outcome.Claim = status
+}

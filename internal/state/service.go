@@ -1,0 +1,81 @@
+package state
+
+import (
+	"cmp"
+	"iter"
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/field"
+)
+
+// Host returns the global name of a service intent: the one that its spec gives, or
+// the default, which consists of its service, its group's namespace and the
+// store's suffix.
+func (s *State) Host(service *intent.Object) string {
+	spec := service.Spec.(*intent.ServiceSpec)
+	if spec.GlobalName != "" {
+		return spec.GlobalName
+	}
+	return spec.ServiceName + "." + s.Namespace(service.Path) + "." + s.settings.HostSuffix
+}
+
+// ServerClusters returns the clusters that serve a service, in path order.
+func (s *State) ServerClusters(service *intent.Object) []intent.Path {
+	return s.ClustersOfApp(service.Path.Group(), service.Spec.(*intent.ServiceSpec).App)
+}
+
+// ServicesWithSameName yields the other service intents with the same Kubernetes
+// service name and namespace, in path order.
+func (s *State) ServicesWithSameName(service *intent.Object) iter.Seq[*intent.Object] {
+	return s.otherServices(service, ByService, service.Spec.(*intent.ServiceSpec).ServiceName)
+}
+
+// ServicesSelecting yields the services in a namespace that have an appLabel.
+func (s *State) ServicesSelecting(namespace, appLabel string) iter.Seq[*intent.Object] {
+	return s.objectsAt(s.Lookup(ByPodLabel, namespace+"/"+appLabel))
+}
+
+// ServicesWithSamePods yields the other services that select the same pods, by
+// namespace and label, in path order.
+func (s *State) ServicesWithSamePods(service *intent.Object) iter.Seq[*intent.Object] {
+	return s.otherServices(service, ByPodLabel, service.Spec.(*intent.ServiceSpec).AppLabel)
+}
+
+// otherServices yields the other services that share an indexed value in a
+// service's namespace.
+func (s *State) otherServices(service *intent.Object, class Index, value string) iter.Seq[*intent.Object] {
+	return func(yield func(*intent.Object) bool) {
+		for p := range s.Lookup(class, s.Namespace(service.Path)+"/"+value) {
+			if p != service.Path && !yield(s.Get(p)) {
+				return
+			}
+		}
+	}
+}
+
+// IntentsOfService returns the service intents that describe the same service as the given
+// one, and that one itself, in path order.
+func (s *State) IntentsOfService(service *intent.Object) []*intent.Object {
+	out := []*intent.Object{service}
+	for other := range s.ServicesWithSameName(service) {
+		if intent.IsSameService(service, other) {
+			out = append(out, other)
+		}
+	}
+	slices.SortFunc(out, func(a, b *intent.Object) int { return cmp.Compare(a.Path, b.Path) })
+	return out
+}
+
+// findSameServiceName finds the Kubernetes services of other groups or apps with the same name.
+func (f *conflictFinder) findSameServiceName() {
+	for other := range f.state.ServicesWithSameName(f.own) {
+		if intent.IsSameService(f.own, other) {
+			continue
+		}
+		f.compare(ServicePart, other, func(v *field.Violations, cluster string) {
+			v.In("serviceName").Add("service %s/%s on cluster %s is claimed by %s: intents that describe one service are in one group and have the same app",
+				f.state.Namespace(other.Path), other.Spec.(*intent.ServiceSpec).ServiceName, cluster, other.Path)
+		})
+	}
+}

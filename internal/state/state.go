@@ -1,0 +1,207 @@
+package state
+
+import (
+	"cmp"
+	"iter"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/timeline"
+)
+
+// State is the whole content of a store at one revision. It is immutable:
+// [State.Apply] returns the next one, which shares with it all that did not
+// change.
+type State struct {
+	storeID  string
+	format   intent.Format
+	revision intent.Revision
+	at       time.Time // time of the last write; it never goes back
+	settings intent.Settings
+
+	timeline   timeline.Timeline // zero before the first restore or recovery
+	retiredCAs []string          // hashes of the certificates that were removed from the agent authority
+
+	// copying guards the copying of trees, which writes to the original. States share
+	// their trees with earlier and later ones, and the log and previews may build
+	// on any of them at the same time, so all of them share one lock.
+	copying *sync.Mutex
+
+	objects       [21]tree[intent.Path, *intent.Object]         // in the order of AllKinds
+	index         tree[string, intent.Path]                     // see index.go
+	vips          tree[string, intent.VIP]                      // by global host
+	statuses      tree[intent.Path, intent.ClusterStatus]       // by cluster
+	byID          tree[string, numberedReceipt]                 // receipts, by tenant and ID
+	bySeq         tree[string, string]                          // their keys in byID, by tenant and age
+	usage         tree[intent.Path, Usage]                      // by project
+	gaps          tree[intent.Path, intent.Revision]            // the last change that the history lacks, by cluster; "" for all clusters
+	leases        tree[string, intent.Lease]                    // by name
+	tombstones    tree[intent.Path, time.Time]                  // see [Tombstone]
+	registrations tree[intent.Path, *intent.RegistrationStatus] // by cluster
+
+	selections *selections // of the clusters in objects
+	conflicts  *sync.Map   // the cache of [State.Conflicts]
+
+	history history // the newest changes
+
+	staged   *stagedStates                          // the cache of [State.WithRollout]
+	overlays map[intent.Path]*intent.ResolvedChange // by rollout; nil unless the State is from [State.WithRollout]
+
+	recent recentWrites
+	chunks []Chunk // of incomplete outcomes
+	reads  *keySet // nil unless the State is from [State.WithReadSet]
+}
+
+// Initial returns the State before the first log entry. It is at the oldest
+// format, so that the nodes of different releases start alike.
+func Initial() *State {
+	s := New()
+	s.format = OldestFormat
+	return s
+}
+
+// New returns the empty State of a new store, at revision 0 and the newest
+// format.
+func New() *State {
+	s := &State{
+		format:        NewestFormat,
+		settings:      intent.DefaultSettings(),
+		copying:       &sync.Mutex{},
+		index:         newTree[string, intent.Path](treeDegree),
+		vips:          newTree[string, intent.VIP](0),
+		statuses:      newTree[intent.Path, intent.ClusterStatus](0),
+		byID:          newTree[string, numberedReceipt](0),
+		bySeq:         newTree[string, string](0),
+		usage:         newTree[intent.Path, Usage](treeDegree),
+		history:       history{entries: newTree[uint64, *HistoryEntry](treeDegree)},
+		gaps:          newTree[intent.Path, intent.Revision](0),
+		leases:        newTree[string, intent.Lease](0),
+		tombstones:    newTree[intent.Path, time.Time](0),
+		registrations: newTree[intent.Path, *intent.RegistrationStatus](0),
+		recent:        recentWrites{bySequence: newTree[uint64, Keys](treeDegree)},
+		staged:        &stagedStates{},
+		conflicts:     &sync.Map{},
+		selections:    &selections{},
+	}
+	for k := range s.objects {
+		s.objects[k] = newTree[intent.Path, *intent.Object](treeDegree)
+	}
+	return s
+}
+
+// Revision returns the revision of the last write that changed something.
+func (s *State) Revision() intent.Revision { return s.revision }
+
+// Len returns the number of objects of one kind. The result becomes part of the read set only if it is 0,
+// which suits shortcuts for unused features. To enforce a limit, use [State.List].
+//
+//go:noinline
+func (s *State) Len(k intent.Kind) int {
+	n := open(s.tree(k)).Len()
+	if n == 0 && s.reads != nil {
+		s.reads.add(kindKey(k))
+	}
+	return n
+}
+
+// Time returns the time of the last write.
+func (s *State) Time() time.Time { return s.at }
+
+// withoutCaches returns a copy of s that shares no results which depend on intents.
+func (s *State) withoutCaches() *State {
+	out := *s
+	out.staged, out.conflicts = &stagedStates{}, &sync.Map{}
+	return &out
+}
+
+// tree returns the objects of a kind, which must exist.
+func (s *State) tree(k intent.Kind) tree[intent.Path, *intent.Object] {
+	return s.objects[slices.Index(intent.AllKinds, k)]
+}
+
+// Get returns the object at a canonical path, or nil.
+func (s *State) Get(p intent.Path) *intent.Object {
+	k := p.Kind()
+	if k == "" {
+		return nil
+	}
+	o, _ := get(s.tree(k), p)
+	if s.reads == nil {
+		return o
+	}
+	// The list covers all existing clusters, so the read set need not grow with the fleet.
+	if isListed := o != nil && k == intent.KindCluster && s.reads.contains(kindKey(k)); !isListed {
+		track(s.reads, objectSpace, p)
+	}
+	return o
+}
+
+// List yields the objects of a kind below a path, in path order. The path is
+// that of an object or a collection; "" means all objects of the kind.
+func (s *State) List(k intent.Kind, prefix intent.Path) iter.Seq[*intent.Object] {
+	return s.ListAfter(k, prefix, "")
+}
+
+// ListAfter is like List, but starts with the first object after the path after.
+func (s *State) ListAfter(k intent.Kind, prefix, after intent.Path) iter.Seq[*intent.Object] {
+	return func(yield func(*intent.Object) bool) { s.listAfter(k, prefix, after, yield) }
+}
+
+//go:noinline
+func (s *State) listAfter(k intent.Kind, prefix, after intent.Path, yield func(*intent.Object) bool) {
+	start := strings.TrimSuffix(string(prefix), "/") + "/"
+	if s.reads != nil {
+		var narrowest uint64
+		for key := range listKeys(k, start) {
+			narrowest = key
+		}
+		s.reads.add(narrowest)
+	}
+	open(s.tree(k)).Ascend(max(intent.Path(start), after), func(p intent.Path, o *intent.Object) bool {
+		return strings.HasPrefix(string(p), start) && (p == after || yield(o))
+	})
+}
+
+// Children yields all objects below an object, parents before their children.
+func (s *State) Children(p intent.Path) iter.Seq[*intent.Object] {
+	return func(yield func(*intent.Object) bool) {
+		for _, k := range intent.AllKinds {
+			if depthOf(k) <= depthOf(p.Kind()) || p.Kind() == intent.KindCluster || p.Kind() == intent.KindProject || k == intent.KindCluster {
+				continue
+			}
+			for o := range s.List(k, p) {
+				if !yield(o) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// depthOf returns how many kinds k has above it.
+func depthOf(k intent.Kind) int {
+	n := 0
+	for k = k.Parent(); k != ""; k = k.Parent() {
+		n++
+	}
+	return n
+}
+
+// StoreID returns the random id that tells this store from all others. It is
+// the same on all nodes and in all snapshots and backups, and it never
+// changes. It is empty until the first leader of a new store has chosen it.
+func (s *State) StoreID() string { return s.storeID }
+
+// withIdentity returns s with a store ID unless it has one, and with a format if that is newer.
+func (s *State) withIdentity(storeID string, format intent.Format) *State {
+	storeID, format = cmp.Or(s.storeID, storeID), max(s.format, format)
+	if storeID == s.storeID && format == s.format {
+		return s
+	}
+	next := s.withoutCaches()
+	next.storeID, next.format = storeID, format
+	return next
+}

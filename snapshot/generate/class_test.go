@@ -1,0 +1,151 @@
+package generate_test
+
+import (
+	"fmt"
+	"net/netip"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/rules"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/snapshot/plan"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// checkClasses checks that a class has all that generators read of a cluster. Few clusters of a fleet are
+// alike, so it gives each a twin, and each record the fields of another one, one at a time.
+func checkClasses(t testing.TB, st *state.State) {
+	t.Helper()
+	st = withTwins(t, st)
+	checkParts(t, st)
+	checkClassesOf(t, st, plan.AllParts)
+	checkClassesOf(t, st, plan.AccessPart)
+}
+
+// checkParts checks that each object and each problem of a unit is in exactly one of its parts.
+func checkParts(t testing.TB, st *state.State) {
+	t.Helper()
+	for cluster := range st.List(intent.KindCluster, "") {
+		for _, path := range plan.ClusterUnits(st, cluster.Path) {
+			unit := st.Get(path)
+			want := describeParts(st, unit, cluster, plan.AllParts)
+			if got := describeParts(st, unit, cluster, plan.RoutingPart, plan.AccessPart); !slices.Equal(want, got) {
+				t.Fatalf("%s on %s (-whole +parts):\n%s", path, cluster.Path, cmp.Diff(want, got))
+			}
+		}
+	}
+}
+
+// describeParts generates each selection of parts separately, and lists all objects and problems in order.
+func describeParts(st *state.State, unit, cluster *intent.Object, selections ...plan.Parts) (out []string) {
+	for _, parts := range selections {
+		configs, problems := generate.Configs(plan.BuildParts(st, unit, cluster, parts))
+		for _, p := range problems {
+			out = append(out, fmt.Sprint(p))
+		}
+		for _, c := range configs {
+			out = append(out, fmt.Sprint(nameOf(&c), c.Labels, c.Annotations, c.Revision, c.Origins, resource.MustMarshal(c.Spec)))
+		}
+	}
+	slices.Sort(out)
+	return out
+}
+
+func checkClassesOf(t testing.TB, st *state.State, parts plan.Parts) {
+	t.Helper()
+	type key struct {
+		unit  intent.Path
+		class plan.ClusterClass
+	}
+	known, clusters := map[key][]string{}, slices.Collect(st.List(intent.KindCluster, ""))
+	for i, cluster := range clusters {
+		records := []*intent.Object{cluster}
+		if !strings.HasSuffix(string(cluster.Path), twinSuffix) {
+			records = crossedRecords(cluster, clusters[(i+2)%len(clusters)])
+		}
+		for _, path := range plan.ClusterUnits(st, cluster.Path) {
+			unit := st.Get(path)
+			classOf := plan.ClassesOf(st, unit, parts)
+			for _, record := range records {
+				k := key{path, classOf(record)}
+				if !k.class.IsShared() || k.class != classOf(cluster) {
+					continue
+				}
+				got := describeParts(st, unit, record, parts)
+				if want, ok := known[k]; ok && !slices.Equal(want, got) {
+					t.Fatalf("%s differs within a variant, on %s:\n%s", path, cluster.Path, cmp.Diff(want, got))
+				}
+				known[k] = got
+			}
+		}
+	}
+}
+
+const twinSuffix = "-twin"
+
+// withTwins adds a cluster for each that has the same apps, but its own name, network and addresses, and
+// its own trust domain unless that is the default. A twin lacks the apps that would conflict there.
+func withTwins(t testing.TB, st *state.State) *state.State {
+	for i, cluster := range slices.Collect(st.List(intent.KindCluster, "")) {
+		spec := fleettest.CopySpec(cluster.Path, cluster.Spec.(*intent.ClusterSpec))
+		spec.Network, spec.Authorities = fmt.Sprint("twin-", i), nil
+		if spec.TrustDomain != plan.DefaultTrustDomain {
+			spec.TrustDomain = "twin-" + spec.TrustDomain
+		}
+		for _, g := range spec.Gateways {
+			for j, address := range g.Addresses {
+				if ip, err := netip.ParseAddr(address); err == nil {
+					g.Addresses[j] = ip.Next().String()
+				}
+			}
+		}
+		twin := &intent.Object{Path: cluster.Path + twinSuffix, Spec: spec, Metadata: intent.Metadata{Name: cluster.Path.Name() + twinSuffix, Labels: cluster.Metadata.Labels}}
+		st = fleettest.MustTransact(t, st, fleettest.Epoch, intent.Op{Method: intent.Put, Path: twin.Path, Object: twin})
+	}
+	for _, group := range slices.Collect(st.List(intent.KindGroup, "")) {
+		spec := fleettest.CopySpec(group.Path, group.Spec.(*intent.GroupSpec))
+		for i, p := range spec.Placements {
+			for _, ref := range p.Clusters {
+				if ref.Cluster += twinSuffix; ref.ClusterLabel == "" {
+					spec.Placements[i].Clusters = append(spec.Placements[i].Clusters, ref)
+				}
+			}
+		}
+		st, _, _ = rules.Apply(st, rules.Command{Kind: rules.Transact, Ops: []intent.Op{fleettest.PutOp(t, group.Path, spec)}})
+	}
+	return st
+}
+
+// TestShopsShareClasses checks that two shops share all units, and rightly so.
+func TestShopsShareClasses(t *testing.T) {
+	for _, chain := range []fleettest.Chain{{Shops: 2}, {Shops: 2, HasGateways: true, HasTrustDomains: true}} {
+		st := fleettest.Shops(t, chain).State()
+		first, second := st.Get(fleettest.ShopPath(0)), st.Get(fleettest.ShopPath(1))
+		for _, unit := range plan.ClusterUnits(st, first.Path) {
+			if classOf := plan.ClassesOf(st, st.Get(unit), plan.AllParts); classOf(first) != classOf(second) {
+				t.Errorf("%+v: two shops have different variants of %s", chain, unit)
+			}
+		}
+		checkClasses(t, st)
+	}
+}
+
+// crossedRecords returns a record, and a copy for each field in which another one differs, with that value.
+func crossedRecords(cluster, other *intent.Object) []*intent.Object {
+	records := []*intent.Object{cluster}
+	for field, value := range reflect.ValueOf(other.Spec).Elem().Fields() {
+		record, spec := *cluster, *cluster.Spec.(*intent.ClusterSpec)
+		reflect.ValueOf(&spec).Elem().FieldByIndex(field.Index).Set(value)
+		if record.Spec = &spec; !reflect.DeepEqual(record.Spec, cluster.Spec) {
+			records = append(records, &record)
+		}
+	}
+	return records
+}

@@ -1,0 +1,173 @@
+package generate
+
+import (
+	"cmp"
+	"slices"
+
+	networking "istio.io/api/networking/v1alpha3"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/snapshot/internal/naming"
+	"github.com/meshwright/meshwright/snapshot/plan"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// addExternalService adds the objects by which apps call a service outside the mesh.
+func addExternalService(e *plan.ExternalService, out output) {
+	if !e.IsBlocked() {
+		addExternalServiceSecret(e, out)
+	}
+	if e.Gateway != nil {
+		routeFromGateway(e, out)
+	}
+	if !e.OwnsSharedObjects() {
+		return
+	}
+	for _, o := range e.Outbounds {
+		out.source.Others = append(out.source.Others, o.Path)
+	}
+	addExternalEntry(e, out)
+	switch {
+	case e.Gateway != nil:
+		routeToGateway(e, out)
+	case !e.IsBlocked():
+		addTLSOrigination(e, out)
+	}
+}
+
+// addExternalEntry adds the ServiceEntry for the host. With an egress gateway, its only
+// endpoint is the gateway, so that no call can bypass the gateway, whatever else a
+// proxy has received or still misses. If the calls are blocked, it has no
+// endpoints. Without the entry, most meshes would let the calls out as the app sends
+// them: in plain text, where the mesh should have opened TLS.
+func addExternalEntry(e *plan.ExternalService, out output) {
+	first := e.Outbounds[0].Spec
+	spec := &networking.ServiceEntry{
+		Hosts: []string{e.Host}, Addresses: e.Addresses, Location: networking.ServiceEntry_MESH_EXTERNAL,
+		Resolution: resolution(first), Endpoints: externalServiceEndpoints(first), ExportTo: []string{"."},
+	}
+	for _, o := range e.Ports() {
+		spec.Ports = append(spec.Ports, externalServicePort(o))
+	}
+	switch {
+	case e.IsBlocked():
+		spec.Resolution, spec.Endpoints = networking.ServiceEntry_STATIC, nil
+	case e.Gateway != nil:
+		spec.Resolution = networking.ServiceEntry_DNS
+		toGateway := &networking.WorkloadEntry{Address: e.Gateway.Name + out.cluster.ServiceDomain(e.Gateway.Namespace), Ports: map[string]uint32{}}
+		for i, port := range spec.Ports {
+			port.TargetPort = 0
+			toGateway.Ports[spec.Ports[i].Name] = egressPort(e.Gateway)
+		}
+		spec.Endpoints = []*networking.WorkloadEntry{toGateway}
+	}
+	out.add(resource.ServiceEntry, e.Namespace, roleMain, spec)
+}
+
+// externalServicePort returns the port that the app calls, with the port on which the service
+// listens as target port if it differs.
+func externalServicePort(o *plan.Outbound) *networking.ServicePort {
+	s := &networking.ServicePort{
+		Number: uint32(o.Spec.Port), Name: intent.PortName(o.Spec.Protocol, o.Spec.Port), Protocol: string(o.Spec.Protocol),
+	}
+	if target := o.Spec.TargetPort(); target != o.Spec.Port {
+		s.TargetPort = uint32(target)
+	}
+	return s
+}
+
+func resolution(o *intent.ExternalServiceSpec) networking.ServiceEntry_Resolution {
+	return networking.ServiceEntry_Resolution(networking.ServiceEntry_Resolution_value[o.Resolution])
+}
+
+func externalServiceEndpoints(o *intent.ExternalServiceSpec) []*networking.WorkloadEntry {
+	var out []*networking.WorkloadEntry
+	for _, address := range o.Endpoints {
+		out = append(out, &networking.WorkloadEntry{Address: address})
+	}
+	return out
+}
+
+// systemCAs is Istio's name for the CA certificates in the proxy's image. It is
+// always set, because releases before 1.24 verify nothing without a CA.
+const systemCAs = "system"
+
+// addTLSOrigination adds the DestinationRules by which sidecars open TLS. Istio gives a
+// Secret only to sidecars that a DestinationRule selects by label, so there is one
+// rule for each label with credentials. A proxy follows only one rule, so each rule
+// has every port.
+//
+// If there are rules with labels, the one for all other proxies is exported to the
+// namespace by name, not as ".". istiod merges rules with the same exportTo, even if
+// their selectors differ, and would lose the second.
+func addTLSOrigination(e *plan.ExternalService, out output) {
+	var labels []string
+	for _, o := range e.Outbounds {
+		if o.Spec.HasCredentials() && o.Spec.AppLabel != "" && !slices.Contains(labels, o.Spec.AppLabel) {
+			labels = append(labels, o.Spec.AppLabel)
+		}
+	}
+	if spec := tlsOriginationRule(e, ""); len(spec.TrafficPolicy.PortLevelSettings) > 0 { // Istio refuses an empty policy
+		if e.HasCredentials() {
+			spec.ExportTo = []string{e.Namespace}
+		}
+		out.add(resource.DestinationRule, e.Namespace, roleMain, spec)
+	}
+	for _, label := range labels {
+		i := slices.IndexFunc(e.Outbounds, func(o plan.Outbound) bool { return o.Spec.HasCredentials() && o.Spec.AppLabel == label })
+		out.of(e.Outbounds[i].Source).add(resource.DestinationRule, e.Namespace, roleSelected, tlsOriginationRule(e, label), out.source.Others...)
+	}
+}
+
+// tlsOriginationRule returns the DestinationRule for the pods with a label, or for all pods that
+// no other rule selects if the label is "".
+func tlsOriginationRule(e *plan.ExternalService, label string) *networking.DestinationRule {
+	spec := &networking.DestinationRule{Host: e.Host, TrafficPolicy: &networking.TrafficPolicy{}, ExportTo: []string{"."}}
+	if label != "" {
+		spec.WorkloadSelector = workloadSelector(plan.Labels(label))
+	}
+	for _, o := range e.Ports() {
+		o = cmp.Or(e.ExternalServiceFor(o.Spec.Port, label), o)
+		tls := clientTLS(o)
+		if tls == nil {
+			continue
+		}
+		if o.Spec.HasCredentials() && o.Spec.AppLabel != label {
+			// Pods without the credentials open TLS too, and the service will likely
+			// refuse them. They must not send the calls in plain text.
+			tls.Mode, tls.CredentialName, tls.CaCertificates = networking.ClientTLSSettings_SIMPLE, "", systemCAs
+		}
+		spec.TrafficPolicy.PortLevelSettings = append(spec.TrafficPolicy.PortLevelSettings, portTLS(o.Spec.Port, tls))
+	}
+	return spec
+}
+
+func portTLS(port int, tls *networking.ClientTLSSettings) *networking.TrafficPolicy_PortTrafficPolicy {
+	return &networking.TrafficPolicy_PortTrafficPolicy{Port: &networking.PortSelector{Number: uint32(port)}, Tls: tls}
+}
+
+// clientTLS returns how the mesh connects to the service, or nil if the app does it
+// by itself. The service's certificate must have the name that is used as SNI.
+func clientTLS(o *plan.Outbound) *networking.ClientTLSSettings {
+	t := o.Spec.TLS
+	if t == nil {
+		return nil
+	}
+	if !o.Spec.OriginatesTLS() {
+		return &networking.ClientTLSSettings{Mode: networking.ClientTLSSettings_DISABLE}
+	}
+	name := o.Spec.ServerName()
+	tls := &networking.ClientTLSSettings{
+		Mode: networking.ClientTLSSettings_SIMPLE, Sni: name, SubjectAltNames: []string{name}, CredentialName: t.CredentialName,
+	}
+	if o.Spec.HasClientCertificate() {
+		tls.Mode = networking.ClientTLSSettings_MUTUAL
+	}
+	switch {
+	case !o.Spec.HasCredentials():
+		tls.CaCertificates = systemCAs
+	case t.CredentialName == "":
+		tls.CredentialName = naming.Object(o.Path, roleMain)
+	}
+	return tls
+}

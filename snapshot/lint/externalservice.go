@@ -1,0 +1,41 @@
+package lint
+
+import (
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/plan"
+)
+
+func externalServicePlacementWarnings(st *state.State, external *intent.Object) []plan.Problem {
+	if len(plan.UnitClusters(st, external)) > 0 {
+		return nil
+	}
+	app := external.Spec.(*intent.ExternalServiceSpec).App
+	return []plan.Problem{plan.NewProblem(external.Path, "its app %s is placed on no registered cluster, so nothing is generated: add it to the placements of its group", app)}
+}
+
+// egressCallerWarnings warns of an external service whose app the egress gateway can't tell from its neighbors. With a
+// client certificate the calls are refused instead, which each cluster reports.
+func egressCallerWarnings(st *state.State, unit *intent.Object) []plan.Problem {
+	spec, group := unit.Spec.(*intent.ExternalServiceSpec), st.Get(unit.Path.Group()).Spec.(*intent.GroupSpec)
+	if !spec.EgressGateway || spec.AppLabel != "" || group.ServiceAccounts[spec.App] != "" || spec.HasClientCertificate() {
+		return nil
+	}
+	return []plan.Problem{plan.NewProblem(unit.Path, "every pod of namespace %s may call %s through the egress gateway: add app %s to the serviceAccounts of its group, or set appLabel", group.Namespace, spec.ExternalServiceName, spec.App)}
+}
+
+// ambientNeighborWarnings warns of an external service that changes the calls of other apps, too.
+func ambientNeighborWarnings(st *state.State, unit *intent.Object) clusterWarner {
+	spec := unit.Spec.(*intent.ExternalServiceSpec)
+	if !st.MayUseAmbient() || !spec.OriginatesTLS() && !spec.EgressGateway && len(spec.Endpoints) == 0 {
+		return nil
+	}
+	return func(cluster *intent.Object) []string {
+		for group := range st.SelectingCluster(cluster.Path) {
+			if group.Kind() == intent.KindGroup && plan.UsesAmbient(st, group, cluster) && (group.Path != unit.Path.Group() || !st.DataPlane(group.Path, spec.App, cluster).HasZtunnel()) {
+				return []string{"ztunnel applies it to all ambient pods that call " + spec.ExternalServiceName + ", whose calls may then be redirected, refused, or sent without TLS: keep the apps that call this host on sidecars"}
+			}
+		}
+		return nil
+	}
+}

@@ -1,0 +1,102 @@
+package lint
+
+import (
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/routing"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/snapshot/plan"
+)
+
+// TestOverlappingSelectorWarnings checks the warnings about two services with the same
+// pods: when one limits the callers of the other, and when both have the same port.
+func TestOverlappingSelectorWarnings(t *testing.T) {
+	m := fleettest.Clusters(t, 1)
+	for i := range 2 { // two groups, one namespace
+		m.MustApply(t, fleettest.GroupOps(t, i, fleettest.GroupSpec("shop", 0, 0))...)
+	}
+	a, b := fleettest.ServicePath(0, 0), fleettest.ServicePath(1, 1)
+	other := fleettest.ServiceSpec(1)
+	other.AppLabel, other.Authorization = fleettest.ServiceSpec(0).AppLabel, intent.AuthorizeOpen
+	m.MustApply(t, fleettest.ServiceOps(t, 0, 0)...)
+	m.MustApply(t, fleettest.PutOp(t, b, other))
+	warnings := func(p intent.Path) []string {
+		var out []string
+		for _, w := range overlappingSelectorWarnings(m.State(), m.State().Get(p)) {
+			out = append(out, w.Message)
+		}
+		return out
+	}
+	const same = " has the same pods (namespace and appLabel) and "
+	limited := []string{plan.ShortName(a, b) + same + "ports 8080, and limits who may call: on these ports, the limit applies to this service, too"}
+	both := func(p, about intent.Path) []string {
+		return []string{plan.ShortName(p, about) + same + "ports 8080: on these ports, a client of either may call both, and a DENY of either applies to both"}
+	}
+	for _, step := range []struct {
+		change       func()
+		wantA, wantB []string
+	}{
+		{func() {}, nil, limited},
+		{func() { other.Authorization = intent.AuthorizeClients }, both(b, a), both(a, b)},
+		{func() { other.TargetPort = 9090 }, nil, nil},
+	} {
+		step.change()
+		spec := *other
+		m.MustApply(t, fleettest.PutOp(t, b, &spec))
+		if diff := cmp.Diff([][]string{step.wantA, step.wantB}, [][]string{warnings(a), warnings(b)}); diff != "" {
+			t.Errorf("warnings about both (-want +got):\n%s", diff)
+		}
+	}
+}
+
+// TestSidecarlessWarnings checks the warnings about services without a sidecar or a mesh.
+func TestSidecarlessWarnings(t *testing.T) {
+	in := fleettest.ServicePath(0, 0)
+	client := fleettest.ClientSpec()
+	client.CIDRs = []string{"10.0.0.0/8", "0.0.0.0/0", "::/0"}
+	everything := &intent.AccessPointSpec{Action: intent.Allow, URL: []string{"*"}, Access: []string{"*"}, Ports: []int{8080}}
+	const onlyPorts = "methods, paths, users and when can't be checked without a sidecar: only ports are"
+	for _, test := range []struct {
+		name string
+		set  func(*intent.ServiceSpec)
+		want []plan.Problem
+	}{
+		{"with a proxy", func(*intent.ServiceSpec) {}, nil},
+		{"without a sidecar", func(s *intent.ServiceSpec) {
+			s.Management = &intent.Management{SidecarProxy: "no"}
+			s.TrafficPolicy, s.GlobalName = &routing.TrafficPolicy{}, "svc.example"
+		}, []plan.Problem{
+			{Intent: in + "/clients/c", Message: "0.0.0.0/0 accepts every address, and without a sidecar nothing authenticates callers"},
+			{Intent: in + "/clients/c", Message: "::/0 accepts every address, and without a sidecar nothing authenticates callers"},
+			{Intent: in + "/clients/c/access-points/ap", Message: onlyPorts},
+		}},
+		{"without a mesh", func(s *intent.ServiceSpec) {
+			s.ServiceMesh, s.Management = "none", &intent.Management{SidecarProxy: "yes"}
+			s.TrafficPolicy, s.GlobalName = &routing.TrafficPolicy{}, "svc.example"
+		}, []plan.Problem{
+			{Intent: in, Message: "trafficPolicy has no effect without the mesh's proxies"},
+			{Intent: in, Message: "globalName has no effect without a mesh: clients call the service as svc0.shop"},
+			{Intent: in, Message: "management.sidecarProxy has no effect without a mesh"},
+			{Intent: in + "/clients/c", Message: "0.0.0.0/0 accepts every address, and without a sidecar nothing authenticates callers"},
+			{Intent: in + "/clients/c", Message: "::/0 accepts every address, and without a sidecar nothing authenticates callers"},
+			{Intent: in + "/clients/c/access-points/ap", Message: onlyPorts},
+		}},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			m := fleettest.Fleet(t, 2)
+			spec := fleettest.ServiceSpec(0)
+			test.set(spec)
+			m.MustApply(t,
+				fleettest.PutOp(t, in, spec), fleettest.PutOp(t, in+"/clients/c", client),
+				fleettest.PutOp(t, in+"/clients/c/access-points/all", everything),
+			)
+			st := m.State()
+			if diff := cmp.Diff(test.want, sidecarlessWarnings(st, st.Get(in))); diff != "" {
+				t.Errorf("warnings (-want +got):\n%s", diff)
+			}
+		})
+	}
+}

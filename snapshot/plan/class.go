@@ -1,0 +1,387 @@
+package plan
+
+import (
+	"crypto/sha256"
+	"encoding/binary"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// A ClusterClass holds all that the objects and problems of a unit depend on in a cluster. Clusters with
+// equal classes get the same objects, which are generated, validated and encoded only once.
+type ClusterClass struct {
+	cluster intent.Path // set if the cluster shares nothing
+	key     string      // otherwise
+}
+
+// IsShared reports whether other clusters may have the same class.
+func (v ClusterClass) IsShared() bool { return v.cluster == "" }
+
+// A ClassFunc returns the class of a cluster.
+type ClassFunc func(cluster *intent.Object) ClusterClass
+
+// Partition divides clusters by their classes. The clusters and the parts are in path order.
+func (classOf ClassFunc) Partition(st *state.State, clusters []intent.Path) (parts [][]intent.Path) {
+	indexes, last, i := map[ClusterClass]int{}, ClusterClass{}, 0
+	for _, cluster := range st.RecordsOf(clusters) {
+		if class := classOf(cluster); class != last { // most clusters are like the one before
+			var isKnown bool
+			if i, isKnown = indexes[class]; !isKnown {
+				i, indexes[class], parts = len(parts), len(parts), append(parts, nil)
+			}
+			last = class
+		}
+		parts[i] = append(parts[i], cluster.Path)
+	}
+	return parts
+}
+
+// OwnClass returns a class that no other cluster has.
+func OwnClass(cluster *intent.Object) ClusterClass { return ClusterClass{cluster: cluster.Path} }
+
+// maxRelated limits the other intents that a class covers. A unit with more shares nothing.
+const maxRelated = 64
+
+// ClassesOf returns the classes of some parts of a unit. Clusters share nothing where the objects name them,
+// or list the other clusters that they fail over to.
+func ClassesOf(st *state.State, unit *intent.Object, parts Parts) ClassFunc {
+	switch spec := unit.Spec.(type) {
+	case *intent.IstioResourceSpec:
+		if !spec.Clusters.IsSingle() && len(st.Conflicts(unit)) == 0 {
+			return func(cluster *intent.Object) ClusterClass { return newClassKey(make(classKey, 0, 128), cluster).class() }
+		}
+	case *intent.ExternalServiceSpec:
+		return externalServiceClasses(st, unit)
+	case *intent.GroupSpec:
+		return groupClasses(st, unit)
+	case *intent.ServiceSpec:
+		return serviceIntentClasses(st, unit, parts)
+	}
+	return OwnClass
+}
+
+// ClusterClasses returns the classes of the clusters themselves. Equal clusters have the same units, apps
+// and Istio, so the intents say the same about the workloads there. Their objects may still differ. The
+// function remembers its work for clusters with the same labels, so callers should keep it.
+func ClusterClasses(st *state.State) ClassFunc {
+	var byLabels sync.Map // the results of selectorsOf
+	return func(cluster *intent.Object) ClusterClass {
+		for range st.GeneratorResults(cluster.Path) {
+			return OwnClass(cluster)
+		}
+		t := newClassKey(make(classKey, 0, 512), cluster).addGateways(cluster)
+		if st.IsChosenByName(cluster.Path) || cluster.IsQuarantined() { // its labels don't decide
+			return append(t, selectorsOf(st, cluster)...).class()
+		}
+		labels := classKey(nil).addText(cluster.Path.Segment(2))
+		for _, key := range slices.Sorted(maps.Keys(cluster.Metadata.Labels)) {
+			labels = labels.addText(key).addText(cluster.Metadata.Labels[key])
+		}
+		selectors, isKnown := byLabels.Load(string(labels))
+		if !isKnown {
+			selectors, _ = byLabels.LoadOrStore(string(labels), selectorsOf(st, cluster))
+		}
+		return append(t, selectors.(classKey)...).class()
+	}
+}
+
+// selectorsOf returns a hash of the groups, placements and Istio resources that choose a cluster.
+func selectorsOf(st *state.State, cluster *intent.Object) (t classKey) {
+	for o := range st.SelectingCluster(cluster.Path) {
+		t = t.addText(string(o.Path))
+		if group, ok := o.Spec.(*intent.GroupSpec); ok {
+			for _, p := range group.Placements {
+				t = t.addBool(st.Includes(p.ClusterSelector(), cluster))
+			}
+		}
+	}
+	sum := sha256.Sum256(t)
+	return sum[:]
+}
+
+func groupClasses(st *state.State, group *intent.Object) ClassFunc {
+	namespace := group.Spec.(*intent.GroupSpec).Namespace
+	if !slices.ContainsFunc(group.Spec.(*intent.GroupSpec).Placements, func(p intent.Placement) bool { return !p.ClusterSelector().IsSingle() }) {
+		return OwnClass
+	}
+	if st.HasSidecarScope(namespace) || st.MayUseAmbient() { // Sidecars and waypoints follow from other units
+		classOf := sharedClusterClasses(st)
+		return func(cluster *intent.Object) ClusterClass {
+			if ValidateAmbient(st, group, cluster) != nil { // its message names the cluster
+				return OwnClass(cluster)
+			}
+			v := classOf(cluster)
+			if v.IsShared() && st.HasSidecarScope(namespace) {
+				v.key += scopeValues(st, cluster)
+			}
+			return v
+		}
+	}
+	var placements placementList
+	for other := range st.GroupsWithNamespace(namespace) {
+		if placements.add(GroupClusters(st, other)); len(placements) > maxRelated {
+			return OwnClass
+		}
+	}
+	return func(cluster *intent.Object) ClusterClass {
+		return newClassKey(make(classKey, 0, 128), cluster).addPlacements(placements, cluster).class()
+	}
+}
+
+// scopeValues returns the traits of a cluster that decide which instances are in the scope of its callers.
+func scopeValues(st *state.State, cluster *intent.Object) string {
+	spec := cluster.Spec.(*intent.ClusterSpec)
+	t := classKey(nil).addText(spec.Region).addText(spec.Zone)
+	for _, key := range slices.Sorted(maps.Keys(cluster.Metadata.Labels)) {
+		for range st.ServicesScopedByLabel(key) {
+			t = t.addText(key).addText(cluster.Metadata.Labels[key])
+			break
+		}
+	}
+	return string(t)
+}
+
+func externalServiceClasses(st *state.State, external *intent.Object) ClassFunc {
+	if len(st.ExternalServiceClusters(external)) < 2 {
+		return OwnClass
+	}
+	var placements placementList
+	hasGateway := false
+	for other := range st.ExternalServicesWithSameHost(external) {
+		placements.addConflicts(st, other)
+		if placements.add(st.ExternalServiceClusters(other)); len(placements) > maxRelated {
+			return OwnClass
+		}
+		hasGateway = hasGateway || other.Spec.(*intent.ExternalServiceSpec).EgressGateway
+	}
+	return func(cluster *intent.Object) ClusterClass {
+		t := newClassKey(make(classKey, 0, 256), cluster).addPlacements(placements, cluster)
+		if hasGateway { // the gateway's policy names the callers
+			t = t.addGateways(cluster).addText(cluster.Spec.(*intent.ClusterSpec).TrustDomain)
+		}
+		return t.class()
+	}
+}
+
+// A relatedService is a service on which the objects of a service intent depend.
+type relatedService struct {
+	servers   []intent.Path
+	scope     intent.Scope
+	isUnique  bool // each instance has objects of its own
+	isExposed bool
+}
+
+func serviceIntentClasses(st *state.State, svc *intent.Object, parts Parts) ClassFunc {
+	clusters := len(st.ServerClusters(svc)) // of the largest placement
+	for client := range st.List(intent.KindClient, svc.Path) {
+		clusters = max(clusters, len(st.ClientClusters(client)))
+	}
+	if clusters < 2 {
+		return OwnClass
+	}
+	related, isComplete := RelatedServices(st, svc)
+	if !isComplete { // the callers may still share their objects
+		var ok bool
+		if related, ok = relatedServices(st, svc, calledWith); !ok {
+			return OwnClass
+		}
+	}
+	var services []relatedService
+	var placements placementList
+	hasAmbientApp := false
+	addApp := func(group intent.Path, app string) {
+		placements.add(st.ClustersOfApp(group, app))
+		hasAmbientApp = hasAmbientApp || st.DataPlane(group, app, &intent.Object{Spec: &intent.ClusterSpec{}}).HasZtunnel()
+	}
+	for _, in := range related {
+		spec := in.Spec.(*intent.ServiceSpec)
+		s := relatedService{servers: st.ServerClusters(in), scope: st.Visibility(in).Scope(), isExposed: spec.ExternalSupport}
+		hasPeers := s.scope != intent.ScopeDefault && s.scope != intent.ScopeCluster
+		listsPeers := parts.Has(RoutingPart) || s.isExposed // policies list the ingress gateways of the other servers
+		s.isUnique = !isComplete || hasPeers && listsPeers
+		addApp(in.Path.Group(), spec.App)
+		for client := range st.List(intent.KindClient, in.Path) {
+			addApp(intent.ClientGroup(client), client.Spec.(*intent.ClientSpec).App)
+		}
+		for o := range st.VirtualServicesOf(in) {
+			placements.add(UnitClusters(st, o))
+			placements.addConflicts(st, o)
+		}
+		placements.addConflicts(st, in)
+		for _, o := range st.DrainingRoutes(in) {
+			placements.add(o.Spec.(*intent.DrainingRouteSpec).Servers)
+		}
+		services = append(services, s)
+	}
+	classOf := serviceClasses(services, placements, hasAmbientApp)
+	if clusters < minCachedClusters {
+		return classOf
+	}
+	rule := fmt.Sprint(hasAmbientApp) // the addresses identify selections, because the cached function keeps these alive
+	for _, s := range services {
+		rule += fmt.Sprintf(" %p %q %t %t", s.servers, s.scope, s.isUnique, s.isExposed)
+	}
+	for _, p := range placements {
+		rule += fmt.Sprintf(" %p", p)
+	}
+	return cachedClasses(st, rule, classOf)
+}
+
+// minCachedClusters is the number of clusters from which on a unit's classes are worth remembering.
+const minCachedClusters = 100
+
+func serviceClasses(services []relatedService, placements placementList, hasAmbientApp bool) ClassFunc {
+	return func(cluster *intent.Object) ClusterClass {
+		spec := cluster.Spec.(*intent.ClusterSpec)
+		t := newClassKey(make(classKey, 0, 256), cluster).addPlacements(placements, cluster)
+		serves, namesTrustDomain := false, hasAmbientApp || spec.DataPlane.HasZtunnel()
+		for _, s := range services {
+			value, hasValue := s.scope.ValueOf(cluster)
+			t = t.addText(value).addBool(hasValue)
+			if _, runsHere := slices.BinarySearch(s.servers, cluster.Path); runsHere {
+				if s.isUnique || s.isExposed && spec.DNS != nil {
+					return OwnClass(cluster)
+				}
+				serves, namesTrustDomain = true, namesTrustDomain || s.isExposed
+			}
+		}
+		if serves {
+			t = t.addGateways(cluster)
+		}
+		if namesTrustDomain {
+			t = t.addText(spec.TrustDomain)
+		}
+		return t.class()
+	}
+}
+
+// RelatedServices returns a service and the others on which its objects may depend. It is false if they
+// are too many.
+func RelatedServices(st *state.State, svc *intent.Object) (related []*intent.Object, isComplete bool) {
+	return relatedServices(st, svc, calledWith, servedWith)
+}
+
+// A relation calls add with the neighbors of a service until add returns false.
+type relation func(st *state.State, svc *intent.Object, add func(*intent.Object) bool)
+
+func relatedServices(st *state.State, svc *intent.Object, relations ...relation) (related []*intent.Object, isComplete bool) {
+	related = []*intent.Object{svc}
+	add := func(other *intent.Object) bool {
+		if other != nil && !slices.Contains(related, other) {
+			related = append(related, other)
+		}
+		return len(related) <= maxRelated
+	}
+	for i := 0; i < len(related) && len(related) <= maxRelated; i++ {
+		for _, relate := range relations {
+			relate(st, related[i], add)
+		}
+	}
+	return related, len(related) <= maxRelated
+}
+
+// calledWith relates the services that matter to callers: those with the same Kubernetes name, and mirrors.
+func calledWith(st *state.State, svc *intent.Object, add func(*intent.Object) bool) {
+	st.ServicesWithSameName(svc)(add)
+	for rule := range st.RoutingRules(svc.Path) {
+		if target := rule.Spec.(*intent.RoutingRuleSpec).MirrorTarget(rule.Path); target != "" {
+			add(st.Get(target))
+		}
+	}
+}
+
+// servedWith relates the services that share pods or a server of the ingress gateways.
+func servedWith(st *state.State, svc *intent.Object, add func(*intent.Object) bool) {
+	st.ServicesWithSamePods(svc)(add)
+	if host := st.ExternalHost(svc); host != "" {
+		st.ServicesWithExternalHost(host)(add)
+		st.ServicesWithCertificateOf(svc)(add)
+	}
+}
+
+// A placementList has lists of clusters in path order. Equal selections are in it once.
+type placementList [][]intent.Path
+
+func (l *placementList) add(clusters []intent.Path) {
+	isSame := func(other []intent.Path) bool { return len(other) == len(clusters) && &other[0] == &clusters[0] }
+	if len(clusters) > 0 && !slices.ContainsFunc(*l, isSame) {
+		*l = append(*l, clusters)
+	}
+}
+
+// addConflicts adds the clusters on which an intent has conflicts.
+func (l *placementList) addConflicts(st *state.State, o *intent.Object) {
+	for _, c := range st.Conflicts(o) {
+		l.add(c.Clusters)
+	}
+}
+
+// classKey is an encoding of facts about a cluster.
+type classKey []byte
+
+// newClassKey appends the facts on which all units depend. The trust domain is not among them, because
+// sidecars know their own.
+func newClassKey(t classKey, cluster *intent.Object) classKey {
+	spec, families := cluster.Spec.(*intent.ClusterSpec), clusterIPFamilies(cluster)
+	var istio intent.IstioInstall
+	if spec.Istio != nil {
+		istio = *spec.Istio
+	}
+	return t.addText(istio.Version).addText(istio.Revision).addText(istio.RootNamespace).addText(istio.PathNormalization).
+		addText(spec.ClusterDomain).addText(string(spec.DataPlane)).addText(string(spec.Delivery)).
+		addBool(spec.TrustDomain == DefaultTrustDomain).
+		addBool(families.V4).addBool(families.V6).addBool(families.IsStated)
+}
+
+// addGateways appends the cluster's gateways. Only other clusters need their addresses.
+func (t classKey) addGateways(cluster *intent.Object) classKey {
+	gateways := cluster.Spec.(*intent.ClusterSpec).Gateways
+	t = t.addNumber(len(gateways))
+	for i := range gateways {
+		g := &gateways[i]
+		t = t.addText(string(g.Role)).addText(g.Name).addText(g.Namespace).addBool(len(g.Addresses) > 0).addBool(g.Ports != nil)
+		if g.Ports != nil {
+			t = t.addNumber(g.Ports.TLS).addNumber(g.Ports.HTTP).addNumber(g.Ports.HTTPS)
+		}
+		t = t.addNumber(len(g.TCPPorts))
+		for _, m := range g.TCPPorts {
+			t = t.addNumber(m.Port).addNumber(m.TargetPort)
+		}
+		keys := make([]string, 0, 4)
+		for key := range g.Selector {
+			keys = append(keys, key)
+		}
+		slices.Sort(keys)
+		t = t.addNumber(len(keys))
+		for _, key := range keys {
+			t = t.addText(key).addText(g.Selector[key])
+		}
+	}
+	return t
+}
+
+func (t classKey) addPlacements(placements placementList, cluster *intent.Object) classKey {
+	for _, clusters := range placements {
+		_, isMember := slices.BinarySearch(clusters, cluster.Path)
+		t = t.addBool(isMember)
+	}
+	return t
+}
+
+func (t classKey) addText(s string) classKey { return append(t.addNumber(len(s)), s...) }
+
+func (t classKey) addNumber(n int) classKey { return binary.AppendVarint(t, int64(n)) }
+
+func (t classKey) addBool(b bool) classKey {
+	if b {
+		return append(t, 1)
+	}
+	return append(t, 0)
+}
+
+func (t classKey) class() ClusterClass { return ClusterClass{key: string(t)} }

@@ -1,0 +1,231 @@
+package traffic
+
+import (
+	"encoding/json"
+	"net/netip"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+	"github.com/meshwright/meshwright/snapshot/plan"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// A callClassifier finds the clusters that no intent tells apart in any of some States. Two such clusters can swap
+// places: each call from or to one is then a call from or to the other.
+//
+// It refines [plan.ClusterClasses]. The classes of a unit would not do: shops in two regions get the same
+// objects and prefer different data centers, and shops that fail over to each other get different objects
+// and call alike.
+type callClassifier struct {
+	states  []*state.State   // one, or two to compare
+	classes []plan.ClassFunc // of each State
+	canSee  func(cluster intent.Path, intents ...intent.Path) bool
+
+	hasSameKeys bool // both States have the same clusters, and the same intents that choose among them
+
+	ids       map[kindKey]int
+	known     map[intent.Path]int
+	scopeKeys map[string]bool // whether a label is the scope of some service
+
+	// The fields below come from all records or policies, and are filled when they are first needed.
+	zones, domains owners
+	namedDomains   map[string]bool
+	domainPatterns []string
+}
+
+// A kindKey is equal for like clusters.
+type kindKey struct {
+	clusterKeys             [2]clusterKey // in each State
+	isVisible, isAllVisible bool          // to the reader
+	keepsDomain             bool
+}
+
+// A clusterKey has all that the calls from and to a cluster depend on. It is zero for a cluster that the State lacks.
+type clusterKey struct {
+	class                     plan.ClusterClass
+	region, zone, trustDomain string
+	addresses, scopes         string
+}
+
+// owners has the cluster with each value, or "" if several have it.
+type owners map[string]intent.Path
+
+func (o owners) add(value string, cluster intent.Path) {
+	if owner, isKnown := o[value]; isKnown && owner != cluster {
+		cluster = ""
+	}
+	o[value] = cluster
+}
+
+func newCallClassifier(canSee func(intent.Path, ...intent.Path) bool, states []*state.State) *callClassifier {
+	l := &callClassifier{states: states, canSee: canSee, ids: map[kindKey]int{}, known: map[intent.Path]int{}, scopeKeys: map[string]bool{}}
+	for _, st := range states {
+		l.classes = append(l.classes, plan.ClusterClasses(st))
+	}
+	return l
+}
+
+// unreadable is a path that no reader may read. A reader who sees its effect on a cluster sees that of all intents.
+const unreadable intent.Path = "/v2/rollouts/any"
+
+// kindOf returns a number that like clusters have in common.
+func (l *callClassifier) kindOf(cluster intent.Path) int {
+	if id, isKnown := l.known[cluster]; isKnown {
+		return id
+	}
+	key := kindKey{isVisible: l.canSee(cluster), isAllVisible: l.canSee(cluster, unreadable)}
+	var domains [2]string
+	for i, st := range l.states {
+		if record := st.Get(cluster); record != nil && (i == 0 || !l.hasSameKeys) {
+			key.clusterKeys[i], domains[i] = l.clusterKeyOf(record, l.classes[i](record)), record.Spec.(*intent.ClusterSpec).TrustDomain
+		}
+	}
+	if len(l.states) > 1 && !l.hasSameKeys && domains[1] == "" { // a pattern may match the trust domain of a deleted cluster
+		_, suffix, _ := strings.Cut(domains[0], ".")
+		key.clusterKeys[1].trustDomain = suffix
+	}
+	key.keepsDomain = domains[0] == domains[1]
+	id, isKnown := l.ids[key]
+	if !isKnown {
+		id = len(l.ids)
+		l.ids[key] = id
+	}
+	l.known[cluster] = id
+	return id
+}
+
+// clusterKeyOf describes a cluster without the values that only identify it: a zone or a trust domain that no
+// other cluster has, and the addresses of its gateways.
+func (l *callClassifier) clusterKeyOf(record *intent.Object, class plan.ClusterClass) clusterKey {
+	const own = "*"
+	l.findOwners()
+	spec := record.Spec.(*intent.ClusterSpec)
+	p := clusterKey{class: class, region: spec.Region, zone: spec.Zone, trustDomain: spec.TrustDomain}
+	if spec.Zone != "" && l.zones[spec.Region+"/"+spec.Zone] != "" {
+		p.zone = own
+	}
+	if l.domains[spec.TrustDomain] != "" && !l.isNamedDomain(spec.TrustDomain) {
+		p.trustDomain = own
+		for _, pattern := range l.domainPatterns {
+			p.trustDomain += strconv.FormatBool(matchesPattern(pattern, spec.TrustDomain))
+		}
+	}
+	for _, g := range spec.Gateways {
+		for _, address := range g.Addresses {
+			p.addresses += addressForm(address) + " "
+		}
+		p.addresses += ";"
+	}
+	var scopes []string
+	for key, value := range record.Metadata.Labels {
+		if l.isScopeKey(key) {
+			scopes = append(scopes, key+"="+value)
+		}
+	}
+	p.scopes = strings.Join(sorted.Unique(scopes), ",")
+	return p
+}
+
+// addressForm returns the properties of a gateway's address that decide who can connect to it.
+func addressForm(address string) string {
+	ip, err := netip.ParseAddr(address)
+	switch {
+	case err != nil:
+		return "host name"
+	case !ip.IsGlobalUnicast():
+		return address
+	case ip.Is4():
+		return string(intent.IPv4)
+	}
+	return string(intent.IPv6)
+}
+
+func (l *callClassifier) isScopeKey(key string) bool {
+	is, isKnown := l.scopeKeys[key]
+	if !isKnown {
+		is = slices.ContainsFunc(l.states, func(st *state.State) bool { return len(slices.Collect(st.ServicesScopedByLabel(key))) > 0 })
+		l.scopeKeys[key] = is
+	}
+	return is
+}
+
+func (l *callClassifier) findOwners() {
+	if l.zones != nil {
+		return
+	}
+	l.zones, l.domains = owners{}, owners{}
+	for _, st := range l.states {
+		for o := range st.List(intent.KindCluster, "") {
+			spec := o.Spec.(*intent.ClusterSpec)
+			l.zones.add(spec.Region+"/"+spec.Zone, o.Path)
+			l.domains.add(spec.TrustDomain, o.Path)
+		}
+	}
+}
+
+// isNamedDomain reports whether a raw policy or an access point may name a trust domain. It also fills domainPatterns.
+func (l *callClassifier) isNamedDomain(domain string) bool {
+	if l.namedDomains == nil {
+		l.namedDomains = map[string]bool{}
+		for _, st := range l.states {
+			for _, value := range policyValues(st) {
+				if start, _, _ := strings.Cut(value, "/"); strings.Contains(start, "*") {
+					l.domainPatterns = append(l.domainPatterns, start)
+				} else {
+					l.namedDomains[start] = true
+				}
+			}
+		}
+		l.domainPatterns = sorted.Unique(l.domainPatterns)
+	}
+	return l.namedDomains[domain]
+}
+
+// policyValues returns the values with which raw policies and access points compare callers. Those that are
+// no principals or trust domains at worst tell like clusters apart.
+func policyValues(st *state.State) (values []string) {
+	addConditions := func(all []intent.Condition) {
+		for _, c := range all {
+			values = append(append(values, c.Values...), c.NotValues...)
+		}
+	}
+	for o := range st.List(intent.KindAccessPoint, "") {
+		addConditions(o.Spec.(*intent.AccessPointSpec).When)
+	}
+	addObject := func(o *intent.KubernetesObject) {
+		var spec any
+		if o.Kind == resource.Types[resource.AuthorizationPolicy].Kind && json.Unmarshal(o.Spec, &spec) == nil {
+			values = appendTexts(values, spec)
+		}
+	}
+	for o := range st.List(intent.KindIstioResource, "") {
+		addObject(&o.Spec.(*intent.IstioResourceSpec).Resource)
+	}
+	for o := range st.List(intent.KindGeneratorResult, "") {
+		for _, generated := range o.Spec.(*intent.GeneratorResultSpec).Objects {
+			addObject(&generated.Resource)
+		}
+	}
+	return values
+}
+
+// appendTexts appends all strings in a JSON value.
+func appendTexts(texts []string, value any) []string {
+	switch value := value.(type) {
+	case string:
+		return append(texts, value)
+	case []any:
+		for _, element := range value {
+			texts = appendTexts(texts, element)
+		}
+	case map[string]any:
+		for _, member := range value {
+			texts = appendTexts(texts, member)
+		}
+	}
+	return texts
+}

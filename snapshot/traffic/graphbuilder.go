@@ -1,0 +1,154 @@
+package traffic
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+	"github.com/meshwright/meshwright/snapshot/plan"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// ErrTooLarge says that a query concerns more calls than one answer can have.
+var ErrTooLarge = errors.New("too many clusters call too many others: ask for one group or one cluster")
+
+// maxWork bounds the work for one answer: the number of pairs of a kind of caller and a serving cluster.
+const maxWork = 1_000_000
+
+// graphBuilder collects calls.
+type graphBuilder struct {
+	*fleet
+	state *state.State
+	nodes map[string]response.TrafficNode
+	calls map[callKey]*callWays
+	work  int
+
+	raw      map[rawKey][]resource.Config
+	policies map[podsKey][]object
+	verdicts map[verdictKey]verdict
+	exposed  map[intent.Path][]intent.Path // by service, see [serviceCalls.exposedServers]
+}
+
+func newGraphBuilder(st *state.State, f *fleet) *graphBuilder {
+	return &graphBuilder{
+		fleet: f, state: st, nodes: map[string]response.TrafficNode{}, calls: map[callKey]*callWays{},
+		raw: map[rawKey][]resource.Config{}, policies: map[podsKey][]object{}, verdicts: map[verdictKey]verdict{}, exposed: map[intent.Path][]intent.Path{},
+	}
+}
+
+// addUnits surveys the calls of some units, each once. Units that are no services have none.
+func (s *graphBuilder) addUnits(ctx context.Context, units []intent.Path) error {
+	for _, path := range sorted.Unique(units) {
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+		unit := s.state.Get(path)
+		if unit == nil {
+			continue
+		}
+		switch unit.Kind() {
+		case intent.KindService:
+			s.addService(unit)
+		case intent.KindExternalService:
+			s.addExternalService(unit)
+		}
+		if s.work > maxWork {
+			return ErrTooLarge
+		}
+	}
+	return nil
+}
+
+// isUndeclared reports whether a node stands for callers that no intent names. Their calls are worth
+// mentioning only if they may succeed.
+func isUndeclared(n *response.TrafficNode) bool {
+	return n.Kind == response.NodeAnyApp || n.Kind == response.NodePlaintext
+}
+
+// appNode returns the id of an app's node.
+func (s *graphBuilder) appNode(group intent.Path, app string) string {
+	id := string(group) + "/apps/" + app
+	s.nodes[id] = response.TrafficNode{ID: id, Kind: response.NodeApp, Name: app, Group: group}
+	return id
+}
+
+// otherNode returns the id of a node that is no app.
+func (s *graphBuilder) otherNode(kind response.NodeKind, name string) string {
+	id := string(kind)
+	if kind == response.NodeHost {
+		id = "hosts/" + name
+	}
+	s.nodes[id] = response.TrafficNode{ID: id, Kind: kind, Name: name}
+	return id
+}
+
+// add adds the way of a call from one cluster, or "" if the caller runs on none. If several intents
+// declare the call, the first one that makes it possible counts.
+func (s *graphBuilder) add(key callKey, of intent.Path, protocol intent.Protocol, cluster intent.Path, way response.Way) {
+	call := s.calls[key]
+	if call == nil {
+		call = &callWays{intent: of, protocol: protocol, ways: map[string]response.Way{}}
+		s.calls[key] = call
+	}
+	if known, exists := call.ways[cluster.ClusterName()]; !exists || !known.Possible && way.Possible {
+		call.ways[cluster.ClusterName()] = way
+	}
+}
+
+func (s *graphBuilder) addService(service *intent.Object) {
+	spec := service.Spec.(*intent.ServiceSpec)
+	c := s.newServiceCalls(service)
+	c.to = s.appNode(service.Path.Group(), spec.App)
+	for client := range s.state.List(intent.KindClient, service.Path) {
+		c.addClient(client, spec.AllPorts())
+	}
+	c.addOthers(spec.AllPorts())
+	if spec.ExternalSupport {
+		c.addIngress()
+	}
+}
+
+func (s *graphBuilder) addExternalService(unit *intent.Object) {
+	spec := unit.Spec.(*intent.ExternalServiceSpec)
+	from, to := s.appNode(unit.Path.Group(), spec.App), s.otherNode(response.NodeHost, spec.ExternalServiceName)
+	key := callKey{from: from, to: to, host: spec.ExternalServiceName, port: spec.Port}
+	for _, cluster := range s.among(s.state.ExternalServiceClusters(unit)) {
+		if !s.canSee(cluster, unit.Path) {
+			continue
+		}
+		s.work++
+		gateway, canLeave := plan.EgressGateway(unit, s.state.Get(cluster))
+		way := response.Way{Possible: canLeave}
+		if gateway != nil {
+			way.Gateways = []string{string(intent.Egress)}
+			addUnevaluated(&way, s.unevaluatedAtGateway(cluster, gateway)...)
+		}
+		app := pods{cluster: cluster, namespace: s.state.Namespace(unit.Path)}
+		addUnevaluated(&way, s.unevaluatedForHost(app, hostUse{host: spec.ExternalServiceName, ruleNamespace: app.namespace})...)
+		addUnevaluated(&way, s.unevaluatedAtProxy(app, false)...)
+		if !canLeave {
+			way.Problems = []string{"the cluster has no egress gateway that can be used"}
+		}
+		tls := intent.TLSNone
+		if spec.OriginatesTLS() {
+			tls = spec.TLS.Mode
+		}
+		way.Routes = []response.Route{{Shares: []response.Share{{Weight: 100, Clusters: [][]string{}, TLS: tls}}}}
+		if reason := cmp.Or(plan.ExternalCallRejection(s.state, unit, s.state.Get(cluster)), plan.CredentialRejection(s.state, unit)); reason != "" {
+			way.Possible, way.Problems = false, append(way.Problems, reason)
+		}
+		if s.state.IsLeftOut(unit, state.WholeIntent, cluster) {
+			way.Possible, way.Problems = false, append(way.Problems, "the intent is left out because of a conflict")
+		}
+		s.add(key, unit.Path, spec.Protocol, cluster, way)
+	}
+}
+
+// sortedKeys returns the keys of a map, in order.
+func sortedKeys[K ~string, V any](m map[K]V) []K { return slices.Sorted(maps.Keys(m)) }

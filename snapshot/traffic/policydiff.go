@@ -1,0 +1,470 @@
+package traffic
+
+import (
+	"cmp"
+	"encoding/binary"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/diff"
+	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/snapshot/internal/ambient"
+	"github.com/meshwright/meshwright/snapshot/plan"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// A policyDiff finds the pods whose policies may differ between two States, and compares their
+// protection once for all clusters with equal classes.
+type policyDiff struct {
+	diff      *diff.Diff
+	old, next *state.State
+	only      []intent.Path // the clusters to look at, in path order; nil for all
+
+	decoded map[rawUnit][]rawPolicy
+	raw     map[rawNamespace][]rawPolicy
+	records map[clusterList][][2]*intent.Object // in old and next
+}
+
+func newPolicyDiff(d *diff.Diff) *policyDiff {
+	return &policyDiff{
+		diff: d, old: d.Old, next: d.New, decoded: map[rawUnit][]rawPolicy{}, raw: map[rawNamespace][]rawPolicy{},
+		records: map[clusterList][][2]*intent.Object{},
+	}
+}
+
+// A target is the pods that one selector chooses in a namespace of some clusters.
+type target struct {
+	namespace string
+	labels    []string      // key=value, in order
+	clusters  []intent.Path // in path order
+}
+
+// isSelectedBy reports whether a selector certainly chooses all pods of the target.
+func (t *target) isSelectedBy(labels []string) bool {
+	return !slices.ContainsFunc(labels, func(label string) bool { return !slices.Contains(t.labels, label) })
+}
+
+// protectionTypes are the types of objects that refuse calls.
+var protectionTypes = append(slices.Clip(policyTypes), resource.NetworkPolicy)
+
+// A rawPolicy is a raw object of one of the protectionTypes.
+type rawPolicy struct {
+	object
+	labels []string // of the pods that it selects
+}
+
+// A rawUnit identifies the content of an Istio resource or a generator's result.
+type rawUnit struct {
+	unit      *intent.Object
+	namespace string
+}
+
+type rawNamespace struct {
+	state     *state.State
+	namespace string
+}
+
+// policiesOf returns the policies of an Istio resource or a generator's result.
+func (c *policyDiff) policiesOf(st *state.State, unit *intent.Object) []rawPolicy {
+	key, objects := rawUnit{unit: unit}, []plan.RawObject(nil)
+	if unit.Kind() == intent.KindIstioResource {
+		key.namespace = st.ResourceNamespace(unit)
+	}
+	out, isKnown := c.decoded[key]
+	switch {
+	case isKnown:
+		return out
+	case unit.Kind() == intent.KindIstioResource:
+		objects = append(objects, plan.IstioResource(st, unit))
+	default:
+		objects = slices.DeleteFunc(plan.GeneratedObjects(unit), func(o plan.RawObject) bool { return st.OwnerOf(unit, o.Object) != "" })
+	}
+	for _, raw := range objects {
+		if t, ok := resource.TypeByGroupKind(raw.Object.Group(), raw.Object.Kind); !ok || !slices.Contains(protectionTypes, t.ID) {
+			continue
+		}
+		if config, violation := generate.Decode(raw); violation == nil {
+			o := object{Config: config, unit: unit.Path}
+			out = append(out, rawPolicy{o, labelsOf(o)})
+		}
+	}
+	if unit.Kind() == intent.KindIstioResource { // the owners of a generator's objects depend on the State
+		c.decoded[key] = out
+	}
+	return out
+}
+
+// labelsOf returns the labels of the pods that a policy selects, in order. Any other way to select
+// pods counts as a label of its own, so that only the same way selects them again.
+func labelsOf(o object) (out []string) {
+	labels := selectorOf(o)
+	if o.Type.ID == resource.NetworkPolicy {
+		selector := networkPolicyOf(o).PodSelector
+		labels = selector.MatchLabels
+		for _, e := range selector.MatchExpressions {
+			out = append(out, e.Key+" "+string(e.Operator)+" ("+strings.Join(e.Values, ",")+")")
+		}
+	}
+	for key, value := range labels {
+		out = append(out, key+"="+value)
+	}
+	for _, ref := range ambient.Targets(o.Spec) {
+		out = append(out, ref.GetKind()+" "+ref.GetName())
+	}
+	if hasTargets(o) && len(out) == 0 {
+		out = append(out, "a targetRef")
+	}
+	slices.Sort(out)
+	return out
+}
+
+// resourcesIn returns the policies of the Istio resources in a namespace, on any cluster.
+func (c *policyDiff) resourcesIn(st *state.State, namespace string) []rawPolicy {
+	key := rawNamespace{st, namespace}
+	out, isKnown := c.raw[key]
+	if isKnown || st.Len(intent.KindIstioResource) == 0 {
+		return out
+	}
+	for _, id := range protectionTypes {
+		for unit := range st.ResourcesIn(resource.Types[id].Group, resource.Types[id].Kind, namespace) {
+			out = append(out, c.policiesOf(st, unit)...)
+		}
+	}
+	c.raw[key] = out
+	return out
+}
+
+// clustersOf returns the clusters of a unit that the policy diff looks at, in path order.
+func (c *policyDiff) clustersOf(st *state.State, unit intent.Path) []intent.Path {
+	o := st.Get(unit)
+	switch {
+	case o == nil:
+		return nil
+	case c.only != nil:
+		return slices.DeleteFunc(slices.Clone(c.only), func(cluster intent.Path) bool { return !plan.Concerns(st, o, st.Get(cluster)) })
+	}
+	return plan.UnitClusters(st, o)
+}
+
+// targets returns the pods whose policies some units may change.
+func (c *policyDiff) targets(units []intent.Path) []*target {
+	found := map[string]*target{}
+	add := func(namespace string, labels []string, clusters []intent.Path) {
+		key := namespace + "/" + strings.Join(labels, ",")
+		if found[key] == nil {
+			found[key] = &target{namespace: namespace, labels: labels}
+		}
+		if t := found[key]; !slices.Equal(t.clusters, clusters) {
+			t.clusters = state.UniteClusters(t.clusters, clusters)
+		}
+	}
+	for _, path := range units {
+		for _, st := range []*state.State{c.old, c.next} {
+			switch unit := st.Get(path); {
+			case unit == nil:
+			case unit.Kind() == intent.KindService:
+				clusters := c.only
+				if clusters == nil {
+					clusters = st.ServerClusters(unit)
+				}
+				add(st.Namespace(path), []string{unit.Spec.(*intent.ServiceSpec).AppLabel}, clusters)
+			case unit.Kind() == intent.KindIstioResource, unit.Kind() == intent.KindGeneratorResult:
+				if policies := c.policiesOf(st, unit); len(policies) > 0 {
+					clusters := c.changedClusters(st, path)
+					for _, policy := range policies {
+						c.addSelected(policy, clusters, add)
+					}
+				}
+			}
+		}
+	}
+	return slices.Collect(maps.Values(found))
+}
+
+// changedClusters returns those clusters of a raw unit in a State on which it may select other pods in the other State.
+func (c *policyDiff) changedClusters(st *state.State, path intent.Path) (out []intent.Path) {
+	clusters, unit := c.clustersOf(st, path), c.old.Get(path)
+	if unit != c.next.Get(path) || unit.Kind() != intent.KindIstioResource || c.old.ResourceNamespace(unit) != c.next.ResourceNamespace(unit) {
+		return clusters
+	}
+	for i, r := range c.recordsOf(clusters) {
+		if r[0] != r[1] && (!plan.Concerns(c.old, unit, r[0]) || !plan.Concerns(c.next, unit, r[1]) || rootOf(r[0]) != rootOf(r[1]) || revisionOf(r[0]) != revisionOf(r[1])) {
+			out = append(out, clusters[i])
+		}
+	}
+	return out
+}
+
+// allNamespaces is the namespace of the pods that only policies in Istio's root namespace select.
+const allNamespaces = "all namespaces"
+
+// addSelected adds the pods that a raw policy selects on some clusters. Those with policies of their own
+// are targets of their own, because it may overrule these.
+func (c *policyDiff) addSelected(policy rawPolicy, clusters []intent.Path, add func(namespace string, labels []string, clusters []intent.Path)) {
+	var local, meshWide []intent.Path
+	namespaces := []string{policy.Namespace} // whose policies select pods in that of the policy
+	for i, r := range c.recordsOf(clusters) {
+		isRoot := func(record *intent.Object) bool {
+			return record != nil && rootOf(record) == policy.Namespace && policy.Type.ID != resource.NetworkPolicy
+		}
+		if !isRoot(r[0]) {
+			local = append(local, clusters[i])
+		}
+		if r[0] != nil && !slices.Contains(namespaces, rootOf(r[0])) {
+			namespaces = append(namespaces, rootOf(r[0]))
+		}
+		if isRoot(r[0]) || isRoot(r[1]) {
+			meshWide = append(meshWide, clusters[i])
+		}
+	}
+	addIfSelected := func(namespace string, labels []string, clusters []intent.Path) {
+		if len(clusters) > 0 && (&target{labels: labels}).isSelectedBy(policy.labels) {
+			add(namespace, labels, clusters)
+		}
+	}
+	addIfSelected(policy.Namespace, policy.labels, local)
+	addIfSelected(allNamespaces, policy.labels, meshWide)
+	for _, namespace := range namespaces {
+		for _, other := range c.resourcesIn(c.old, namespace) {
+			addIfSelected(policy.Namespace, other.labels, local)
+		}
+	}
+	if len(meshWide) > 0 {
+		for unit := range c.old.List(intent.KindIstioResource, "") {
+			for _, other := range c.policiesOf(c.old, unit) {
+				if other.Namespace == policy.Namespace && other.Type.ID != resource.NetworkPolicy {
+					addIfSelected(allNamespaces, other.labels, meshWide)
+				} else {
+					addIfSelected(other.Namespace, other.labels, state.CommonClusters(plan.UnitClusters(c.old, unit), meshWide))
+				}
+			}
+		}
+	}
+	if len(meshWide) == 0 && (len(local) == 0 || len(policy.labels) > 0) { // the services of a label belong to its target
+		return
+	}
+	for group := range c.old.List(intent.KindGroup, "") {
+		namespace, on := group.Spec.(*intent.GroupSpec).Namespace, meshWide
+		if namespace == policy.Namespace {
+			on = clusters
+		}
+		if len(on) == 0 {
+			continue
+		}
+		for service := range c.old.List(intent.KindService, group.Path) {
+			addIfSelected(namespace, []string{service.Spec.(*intent.ServiceSpec).AppLabel}, state.CommonClusters(c.old.ServerClusters(service), on))
+		}
+	}
+}
+
+func rootOf(cluster *intent.Object) string {
+	return plan.RootNamespace(cluster.Spec.(*intent.ClusterSpec))
+}
+
+func revisionOf(cluster *intent.Object) string {
+	return cmp.Or(cmp.Or(cluster.Spec.(*intent.ClusterSpec).Istio, &intent.IstioInstall{}).Revision, "default")
+}
+
+// A clusterList identifies a list of clusters by its memory. Apps with the same placement share theirs.
+type clusterList struct {
+	first  *intent.Path
+	length int
+}
+
+// recordsOf returns the records of some clusters in the old and the next State.
+func (c *policyDiff) recordsOf(clusters []intent.Path) [][2]*intent.Object {
+	if len(clusters) == 0 {
+		return nil
+	}
+	key := clusterList{&clusters[0], len(clusters)}
+	if c.records[key] == nil {
+		next := c.next.RecordsOf(clusters)
+		for i, record := range c.old.RecordsOf(clusters) {
+			c.records[key] = append(c.records[key], [2]*intent.Object{record, next[i]})
+		}
+	}
+	return c.records[key]
+}
+
+// selectingServices returns the services that select the pods of a target, on any cluster.
+func selectingServices(st *state.State, t *target) (out []*intent.Object) {
+	for _, label := range t.labels {
+		out = slices.AppendSeq(out, st.ServicesSelecting(t.namespace, label))
+	}
+	return out
+}
+
+// selectingPolicies returns those of some raw policies that select the pods of a target, on a cluster
+// with a root namespace.
+func selectingPolicies(policies []rawPolicy, t *target, root string) (out []rawPolicy) {
+	for _, p := range policies {
+		if (p.Namespace == t.namespace || p.Namespace == root && p.Type.ID != resource.NetworkPolicy) && t.isSelectedBy(p.labels) {
+			out = append(out, p)
+		}
+	}
+	return out
+}
+
+// resourcesOf returns the policies of Istio resources that select the pods of a target, on any cluster
+// with a root namespace.
+func (c *policyDiff) resourcesOf(st *state.State, t *target, root string) []rawPolicy {
+	var out []rawPolicy
+	for _, namespace := range slices.Compact([]string{t.namespace, root}) {
+		policies := c.resourcesIn(st, namespace)
+		out = append(out, selectingPolicies(policies, t, root)...)
+	}
+	return out
+}
+
+// A contributor is a unit that may have policies for some pods.
+type contributor struct {
+	clusters []intent.Path // those that get the policies and have not been asked for yet
+	*diff.Classifier
+}
+
+// numberOf returns equal numbers for clusters on which the unit has the same policies, and 0 if it has none.
+// The clusters must come in path order.
+func (u *contributor) numberOf(cluster *intent.Object) int {
+	for len(u.clusters) > 0 && u.clusters[0] < cluster.Path {
+		u.clusters = u.clusters[1:]
+	}
+	if len(u.clusters) == 0 || u.clusters[0] != cluster.Path {
+		return 0
+	}
+	u.clusters = u.clusters[1:]
+	return u.ClassOf(cluster).ID
+}
+
+func (c *policyDiff) contributorsOf(st *state.State, t *target, root string) []*contributor {
+	out := []*contributor{}
+	add := func(unit *intent.Object, parts plan.Parts, clusters []intent.Path) {
+		out = append(out, &contributor{clusters: state.CommonClusters(clusters, t.clusters), Classifier: c.diff.Classifier(st, unit, parts)})
+	}
+	for _, service := range selectingServices(st, t) {
+		add(service, plan.AccessPart, st.ServerClusters(service))
+	}
+	for _, policy := range c.resourcesOf(st, t, root) {
+		unit := st.Get(policy.unit)
+		add(unit, plan.AllParts, plan.UnitClusters(st, unit))
+	}
+	return out
+}
+
+// classesOf divides the clusters of a target into those on which its pods have the same policies in both
+// States. It leaves out new clusters, which have no pods yet.
+func (c *policyDiff) classesOf(t *target) (classes [][]intent.Path) {
+	states := [2]*state.State{c.old, c.next}
+	contributors := [2]map[string][]*contributor{{}, {}} // by root namespace
+	places := map[string]int{}
+	hasGenerators := c.old.Len(intent.KindGeneratorResult)+c.next.Len(intent.KindGeneratorResult) > 0
+	var key []byte
+	for _, records := range c.recordsOf(t.clusters) {
+		if records[0] == nil {
+			continue
+		}
+		key = key[:0]
+		for i, record := range records {
+			if record == nil {
+				continue
+			}
+			root := rootOf(record)
+			units := contributors[i][root]
+			if units == nil {
+				units = c.contributorsOf(states[i], t, root)
+				contributors[i][root] = units
+			}
+			key = append(append(append(key, '/'), root...), '/')
+			for _, u := range units {
+				key = binary.AppendUvarint(key, uint64(u.numberOf(record)))
+			}
+			if hasGenerators && len(c.generatedPolicies(states[i], t, record)) > 0 {
+				key = append(key, record.Path...)
+			}
+		}
+		place, isKnown := places[string(key)]
+		if !isKnown {
+			place, places[string(key)], classes = len(classes), len(classes), append(classes, nil)
+		}
+		classes[place] = append(classes[place], records[0].Path)
+	}
+	return classes
+}
+
+// generatedPolicies returns the policies of external generators that select the pods of a target on a cluster.
+func (c *policyDiff) generatedPolicies(st *state.State, t *target, cluster *intent.Object) (out []rawPolicy) {
+	for result := range st.GeneratorResults(cluster.Path) {
+		out = append(out, selectingPolicies(c.policiesOf(st, result), t, rootOf(cluster))...)
+	}
+	return out
+}
+
+// protectionOf returns the policies of a target's pods on a cluster.
+func (c *policyDiff) protectionOf(st *state.State, t *target, cluster intent.Path) *protection {
+	p := &protection{state: st}
+	record := st.Get(cluster)
+	if record == nil {
+		return p
+	}
+	p.cluster = record.Spec.(*intent.ClusterSpec)
+	for _, service := range selectingServices(st, t) {
+		if st.IsAppOnCluster(service.Path.Group(), service.Spec.(*intent.ServiceSpec).App, record) {
+			p.addService(c.diff, service, record)
+		}
+	}
+	revision := revisionOf(record)
+	for _, policy := range append(c.resourcesOf(st, t, rootOf(record)), c.generatedPolicies(st, t, record)...) {
+		if isDelivered(st, st.Get(policy.unit), record) && cmp.Or(policy.Labels[resource.RevisionLabel], revision) == revision {
+			p.policies = append(p.policies, policy.object)
+		}
+	}
+	return p
+}
+
+// compare returns the losses of a target's pods on a cluster, with their subjects and origins as in [losses.record].
+func (c *policyDiff) compare(t *target, cluster intent.Path) (found []loss, subjects, origins []intent.Path) {
+	before := c.protectionOf(c.old, t, cluster)
+	if len(before.policies) == 0 {
+		return nil, nil, nil
+	}
+	for _, service := range before.services {
+		if !isRetired(c.diff, service) {
+			subjects = append(subjects, service.Path)
+		}
+	}
+	if len(before.services) > 0 && len(subjects) == 0 {
+		return nil, nil, nil
+	}
+	found = before.lossesIn(c.protectionOf(c.next, t, cluster))
+	for i := range found {
+		found[i].namespace, found[i].selector = t.namespace, strings.Join(t.labels, ",")
+	}
+	for _, o := range before.policies {
+		origins = append(origins, o.Origins...)
+		if len(before.services) == 0 {
+			subjects = append(subjects, o.unit)
+		}
+	}
+	return found, subjects, origins
+}
+
+// isRetired reports whether a unit of the old State, which may be nil, is a service that the write deletes together
+// with the placement of its app. The writer has then stated that the pods are gone, provided that the group keeps
+// other apps, no service selects the pods, and no group places the app in their namespace.
+func isRetired(d *diff.Diff, unit *intent.Object) bool {
+	if unit == nil || unit.Kind() != intent.KindService || d.New.Get(unit.Path) != nil {
+		return false
+	}
+	spec, namespace := unit.Spec.(*intent.ServiceSpec), d.Old.Namespace(unit.Path)
+	placesApp := func(group *intent.Object) bool {
+		return slices.ContainsFunc(group.Spec.(*intent.GroupSpec).Placements, func(p intent.Placement) bool { return p.App == spec.App })
+	}
+	group := d.New.Get(unit.Path.Group())
+	if group == nil || len(group.Spec.(*intent.GroupSpec).Placements) == 0 || placesApp(group) {
+		return false
+	}
+	isSelected := len(slices.Collect(d.New.ServicesSelecting(namespace, spec.AppLabel))) > 0
+	return !isSelected && !slices.ContainsFunc(slices.Collect(d.New.GroupsWithNamespace(namespace)), placesApp)
+}

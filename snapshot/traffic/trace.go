@@ -1,0 +1,187 @@
+package traffic
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// maxDestinations limits the destinations that one trace judges. Beyond maxShown it judges no cluster that
+// gets calls only after a failure.
+const maxDestinations, maxShown = 64, 6
+
+// A trace follows a call through the configurations of its clusters.
+type trace struct {
+	*callQuery
+	*subject
+	assumed    *state.State // that all clusters have; if it is nil, each has the one that it has confirmed
+	skipsFacts bool
+
+	result       response.Hop // that decides
+	destinations []response.Destination
+	omitted      int
+	judged       []intent.Path // the clusters whose configuration it has read
+	notes        []string
+	unlisted     *request // that no access point allows, as the service sees it
+}
+
+// try judges a call. assumed is as in a [trace].
+func (in *callQuery) try(s *subject, assumed *state.State) *trace {
+	return (&trace{callQuery: in, subject: s, assumed: assumed}).run()
+}
+
+func (t *trace) run() *trace {
+	switch s := t.graphBuilderOn(t.cluster); {
+	case s.state.IsQuarantined(t.cluster):
+		t.result = t.conclude(t.newHop(response.HopName, t.cluster, quarantined(t.cluster)))
+	case t.isExternal():
+		t.result = t.conclude(t.leaveMesh(s)...)
+	default:
+		t.result = t.followCall(s)
+	}
+	t.noteConflicts()
+	return t
+}
+
+// noteConflicts makes the result unknown if a conflict leaves out a part of the service on a cluster
+// along the way. The call then depends on the intent that has won, which a trace does not follow.
+func (t *trace) noteConflicts() {
+	for _, cluster := range t.judged {
+		st := t.graphBuilderOn(cluster).state
+		for _, c := range st.LostConflicts(st.Get(t.servicePath()), cluster) {
+			if c.Part == state.ExposurePart { // calls inside the mesh don't use it
+				continue
+			}
+			t.result = t.newHop(response.HopName, cluster, response.Outcome{
+				Verdict: response.VerdictUnknown, Cause: response.CauseNotEvaluated, DecidedBy: t.servicePath(),
+				Message: fmt.Sprintf("%s has a conflict in %s, so %s is left out on %s", t.name(t.servicePath()), c.Field(), c.Part, cluster.ClusterName()),
+				Fix:     t.editFix("Resolve the conflict", t.servicePath()),
+			})
+			return
+		}
+	}
+}
+
+// graphBuilderOn returns the graph builder of the configuration by which a cluster is judged.
+func (t *trace) graphBuilderOn(cluster intent.Path) *graphBuilder {
+	if !slices.Contains(t.judged, cluster) {
+		t.judged = append(t.judged, cluster)
+	}
+	if t.assumed != nil {
+		return t.graphBuilderOf(t.assumed)
+	}
+	return t.graphBuilderOf(t.confirmedState(cluster))
+}
+
+func (t *trace) addNote(format string, args ...any) {
+	if text := fmt.Sprintf(format, args...); !slices.Contains(t.notes, text) {
+		t.notes = append(t.notes, text)
+	}
+}
+
+func (t *trace) newHop(kind response.HopKind, cluster intent.Path, o response.Outcome) response.Hop {
+	if o.DecidedBy != "" && !t.canRead(o.DecidedBy) {
+		o.DecidedBy = ""
+	}
+	return response.Hop{Kind: kind, Cluster: cluster.ClusterName(), Outcome: o}
+}
+
+func passes(format string, args ...any) response.Outcome {
+	return response.Outcome{Verdict: response.VerdictAllowed, Message: fmt.Sprintf(format, args...)}
+}
+
+func allowed(cause response.Cause, by intent.Path, format string, args ...any) response.Outcome {
+	return response.Outcome{Verdict: response.VerdictAllowed, Cause: cause, DecidedBy: by, Message: fmt.Sprintf(format, args...)}
+}
+
+func refused(cause response.Cause, by intent.Path, fix, format string, args ...any) response.Outcome {
+	return response.Outcome{Verdict: response.VerdictRefused, Cause: cause, DecidedBy: by, Fix: fix, Message: fmt.Sprintf(format, args...)}
+}
+
+func unknown(cause response.Cause, by intent.Path, fix, format string, args ...any) response.Outcome {
+	return response.Outcome{Verdict: response.VerdictUnknown, Cause: cause, DecidedBy: by, Fix: fix, Message: fmt.Sprintf(format, args...)}
+}
+
+func quarantined(cluster intent.Path) response.Outcome {
+	return refused(response.CauseQuarantined, cluster, "An admin can end that: `meshwright cluster release "+cluster.ClusterName()+"`.", "%s is quarantined", cluster.ClusterName())
+}
+
+// unlessUnevaluated returns an outcome, or an unknown one if some objects may change it.
+func unlessUnevaluated(o response.Outcome, all []response.Unevaluated) response.Outcome {
+	if len(all) == 0 {
+		return o
+	}
+	return unknown(response.CauseNotEvaluated, all[0].Intent, "", "%s; apart from that, %s", all[0].Text, o.Message)
+}
+
+// conclude is [trace.addDestination] for a call that reaches no cluster.
+func (t *trace) conclude(hops ...response.Hop) response.Hop {
+	return t.addDestination(Leg{}, response.Destination{Hops: hops})
+}
+
+// addDestination adds a destination with its hops, and returns the hop that decides. A rejection outweighs an earlier
+// unknown hop, unless that one may send the call elsewhere.
+func (t *trace) addDestination(leg Leg, d response.Destination) (result response.Hop) {
+	for i := range d.Hops {
+		if o, isUnknown := t.unconfirmed(d.Hops[i].Cluster); isUnknown {
+			d.Hops[i].Verdict, d.Hops[i].Cause = o.Verdict, o.Cause
+		}
+	}
+	if t.Examine != nil && !t.skipsFacts {
+		leg.From, leg.Service, leg.Port = t.cluster, t.service, t.port.Port
+		leg.Group, leg.App, leg.Namespace, leg.AppLabel, leg.Account = t.app.group, t.app.name, t.app.namespace, t.app.appLabel, t.app.account
+		for _, note := range t.Examine(leg, &d) {
+			t.addNote("%s", note)
+		}
+	}
+	t.destinations = append(t.destinations, d)
+	for _, hop := range d.Hops {
+		if hop.Verdict == response.VerdictRefused || hop.Cause == response.CauseNotEvaluated || hop.Cause == response.CauseUnknownRevision {
+			result = hop
+			break
+		}
+		if result.Verdict != response.VerdictUnknown && (hop.Cause != "" || result.Cause == "") {
+			result = hop
+		}
+	}
+	if o, isUnknown := t.unconfirmed(result.Cluster); isUnknown && o.Cause == result.Cause {
+		result.Outcome = o
+	}
+	return result
+}
+
+// unconfirmed returns the outcome of a hop on a cluster whose configuration is unknown.
+func (t *trace) unconfirmed(name string) (o response.Outcome, isUnknown bool) {
+	if t.assumed != nil {
+		return o, false
+	}
+	c, cause := t.confirmationOf(intent.ParseClusterName(name)), response.CauseUnknownRevision
+	if c.Revision == 0 {
+		cause = response.CauseNotConfirmed
+	}
+	return unknown(cause, "", connectFix(name), "the configuration of %s is unknown, because %s", name, c.Message), c.Message != ""
+}
+
+func connectFix(cluster string) string {
+	return "Bring " + cluster + " up to date: `meshwright status " + cluster + "` says what it lacks."
+}
+
+// combine returns the hop that decides for calls that take any of several ways.
+func combine(all []response.Hop) response.Hop {
+	first := func(v response.Verdict) int {
+		return slices.IndexFunc(all, func(h response.Hop) bool { return h.Verdict == v })
+	}
+	isAllowed, rejection, doubt := first(response.VerdictAllowed) >= 0, first(response.VerdictRefused), first(response.VerdictUnknown)
+	switch {
+	case rejection >= 0 && (isAllowed || doubt >= 0):
+		hop := all[rejection]
+		hop.Verdict, hop.Message = response.VerdictUnknown, "some of the calls are refused: "+hop.Message
+		return hop
+	case doubt >= 0:
+		return all[doubt]
+	}
+	return all[0]
+}
