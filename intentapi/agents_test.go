@@ -48,7 +48,7 @@ func TestJoinToken(t *testing.T) {
 		t.Error("the second token has replaced the agent authority")
 	}
 
-	key := authority.Spec.(*intent.AgentCASpec).PrivateKey
+	key := authority.AgentCASpec().PrivateKey
 	secrets := []string{token.Token, hash, strings.Split(key, "\n")[1]}
 	for what, answer := range map[string]string{
 		"agent":       s.must(200, "GET", agentPath, "").body,
@@ -140,10 +140,10 @@ func TestAgentCA(t *testing.T) {
 	s.must(422, "PUT", "/v2/agent-authority", agentCABody(t, &intent.AgentCASpec{Certificate: first.Certificate, PrivateKey: second.PrivateKey}))
 	both := &intent.AgentCASpec{Certificate: second.Certificate + first.Certificate, PrivateKey: second.PrivateKey}
 	s.must(200, "PUT", "/v2/agent-authority", agentCABody(t, both))
-	diff(t, "the keys during the rotation", second.PrivateKey+first.PrivateKey, s.store.State().Get(intent.AgentCAPath).Spec.(*intent.AgentCASpec).PrivateKey)
+	diff(t, "the keys during the rotation", second.PrivateKey+first.PrivateKey, s.store.State().Get(intent.AgentCAPath).AgentCASpec().PrivateKey)
 	// Later the old certificate goes, by somebody who does not have the key.
 	shown := s.must(200, "GET", "/v2/agent-authority", "").decoded(t).(map[string]any)
 	shown["spec"].(map[string]any)["certificate"] = second.Certificate
 	s.must(200, "PUT", "/v2/agent-authority", encode(t, shown))
-	diff(t, "the authority", second, s.store.State().Get(intent.AgentCAPath).Spec.(*intent.AgentCASpec))
+	diff(t, "the authority", second, s.store.State().Get(intent.AgentCAPath).AgentCASpec())
 }

@@ -184,7 +184,7 @@ func BenchmarkChain(b *testing.B) {
 // chainGroupWithAccount returns the spec of a chain's group, with the service account of one app.
 func chainGroupWithAccount(b *testing.B, chain fleettest.Chain) string {
 	ops := chain.Ops(b)
-	spec := ops[slices.IndexFunc(ops, func(op intent.Op) bool { return op.Path == fleettest.ChainGroup })].Object.Spec.(*intent.GroupSpec)
+	spec := ops[slices.IndexFunc(ops, func(op intent.Op) bool { return op.Path == fleettest.ChainGroup })].Object.GroupSpec()
 	spec.ServiceAccounts = map[string]string{"central-0": "other"}
 	return encode(b, spec)
 }

@@ -27,7 +27,7 @@ func hasIntent(st *state.State, p intent.Path) bool {
 // revision at which the request began.
 func (r *request) deletionStatus(p intent.Path, since intent.Revision) (*response.IntentStatus, error) {
 	for _, o := range r.State.ActiveRollouts() {
-		if spec := o.Spec.(*intent.RolloutSpec); spec.HasProject(p.Project()) && slices.ContainsFunc(spec.Ops, func(op intent.Op) bool { return op.Object != nil && op.Path.IsWithin(p) }) {
+		if spec := o.RolloutSpec(); spec.HasProject(p.Project()) && slices.ContainsFunc(spec.Ops, func(op intent.Op) bool { return op.Object != nil && op.Path.IsWithin(p) }) {
 			return nil, intent.Errorf(intent.NotFound, "only rollout %s has %s so far: see the status of the rollout", o.Path.Name(), p)
 		}
 	}

@@ -65,10 +65,10 @@ func intentsWithKeysOn(st *state.State, cluster intent.Path) (out []*intent.Obje
 			}
 		}
 		for o := range st.List(intent.KindService, group.Path) {
-			add(o, o.Spec.(*intent.ServiceSpec).App)
+			add(o, o.ServiceSpec().App)
 		}
 		for o := range st.List(intent.KindExternalService, group.Path) {
-			add(o, o.Spec.(*intent.ExternalServiceSpec).App)
+			add(o, o.ExternalServiceSpec().App)
 		}
 	}
 	return out

@@ -76,7 +76,7 @@ func (f *fleetFeed) after(m *fleetMoment) *fleetMoment {
 func newFleetMoment(ctx context.Context, observer *delivery.Observer, st *state.State) *fleetMoment {
 	out := &fleetMoment{revision: st.Revision(), states: make(map[string]response.FleetCluster, st.Len(intent.KindCluster))}
 	out.silent = observer.VisitFleet(ctx, st, func(o *intent.Object, status *response.ClusterStatus, problems int) {
-		spec := o.Spec.(*intent.ClusterSpec)
+		spec := o.ClusterSpec()
 		out.states[status.Cluster] = response.FleetCluster{
 			Cluster: status.Cluster, State: status.State, Message: status.Message, Problems: problems, Since: status.Since,
 			Region: spec.Region, Zone: spec.Zone, Labels: o.Metadata.Labels,

@@ -107,7 +107,7 @@ func (r *request) readNewCluster(body any) (*intent.Object, error) {
 	if err != nil {
 		return nil, err
 	}
-	spec := o.Spec.(*intent.ClusterSpec)
+	spec := o.ClusterSpec()
 	spec.Network = cmp.Or(spec.Network, p.Name())
 	return o, nil
 }
@@ -194,7 +194,7 @@ func (r *request) commitLatest(build func() ([]intent.Op, error)) (commitResult,
 // agentCA returns the store's agent CA, or a new one with the operation that stores it.
 func (r *request) agentCA() (*access.CA, []intent.Op, error) {
 	if stored := r.State.Get(intent.AgentCAPath); stored != nil {
-		ca, err := access.ParseCA(stored.Spec.(*intent.AgentCASpec))
+		ca, err := access.ParseCA(stored.AgentCASpec())
 		return ca, nil, err
 	}
 	ca, err := access.NewCA(r.Now())

@@ -4,7 +4,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
@@ -85,6 +84,6 @@ func TestLostLeaseRefusesWrites(t *testing.T) {
 	s.must(412, "DELETE", edge1+"?dryRun=true", "", first)
 	s.must(412, "POST", edge1+"/rollback", `{"resourceVersion":"1"}`, first)
 	s.must(412, "PUT", deployLease, asksFor("first", "1s"), `If-Match: "`+strings.TrimPrefix(first, "Meshwright-Lease: deploy=")+`"`)
-	diff(t, "stored network", "n2", s.store.State().Get(edge1).Spec.(*intent.ClusterSpec).Network)
+	diff(t, "stored network", "n2", s.store.State().Get(edge1).ClusterSpec().Network)
 	s.must(200, "PUT", edge1, clusterBody("n3"), second)
 }

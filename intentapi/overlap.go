@@ -16,7 +16,7 @@ import (
 // the fields that it does not mention. resolve returns the operations of the write for a State.
 func preferRolloutContent(st *state.State, ops []intent.Op, resolve func(*state.State) ([]intent.Op, error)) {
 	for _, o := range st.RolloutsAt(intent.PathsOf(ops)...) {
-		spec := o.Spec.(*intent.RolloutSpec)
+		spec := o.RolloutSpec()
 		if spec.Progress.Phase == waves.RollingBack || !slices.ContainsFunc(ops, func(op intent.Op) bool { return spec.Writes(op.Path) }) {
 			continue
 		}

@@ -67,13 +67,13 @@ func releaseCluster(r *request) (*rest.Response, error) {
 
 // quarantineGaps returns a sentence for each way in which a quarantined cluster may still have an effect.
 func quarantineGaps(st *state.State, record *intent.Object) []string {
-	gaps, spec := []string{}, record.Spec.(*intent.ClusterSpec)
+	gaps, spec := []string{}, record.ClusterSpec()
 	var twins, holding []intent.Path
 	for o := range st.List(intent.KindCluster, "") {
 		if o.IsQuarantined() {
 			continue
 		}
-		if o.Spec.(*intent.ClusterSpec).TrustDomain == spec.TrustDomain {
+		if o.ClusterSpec().TrustDomain == spec.TrustDomain {
 			twins = append(twins, o.Path)
 		}
 		if st.IsHeld(o.Path) {
@@ -105,7 +105,7 @@ func formerTrustDomains(st *state.State, cluster intent.Path) (domains []string)
 		if e.Before == nil {
 			break
 		}
-		domain := e.Before.Spec.(*intent.ClusterSpec).TrustDomain
+		domain := e.Before.ClusterSpec().TrustDomain
 		if !slices.Contains(domains, domain) && st.MayMatchPattern(domain) && !st.HasTrustDomain(domain) {
 			domains = append(domains, domain)
 		}
@@ -116,7 +116,7 @@ func formerTrustDomains(st *state.State, cluster intent.Path) (domains []string)
 // bindingsOfCluster returns the bindings of the roles installer and edge for a cluster.
 func bindingsOfCluster(st *state.State, cluster intent.Path) []*intent.Object {
 	return slices.DeleteFunc(slices.Collect(st.List(intent.KindRoleBinding, "")), func(o *intent.Object) bool {
-		return o.Spec.(*intent.RoleBindingSpec).Cluster != cluster.ClusterName()
+		return o.RoleBindingSpec().Cluster != cluster.ClusterName()
 	})
 }
 
@@ -125,12 +125,12 @@ func otherBindingsOfSubjects(st *state.State, cluster intent.Path) (names []stri
 	const most = 10
 	isExposed := map[intent.Subject]bool{}
 	for _, o := range bindingsOfCluster(st, cluster) {
-		for _, subject := range o.Spec.(*intent.RoleBindingSpec).Subjects {
+		for _, subject := range o.RoleBindingSpec().Subjects {
 			isExposed[subject] = true
 		}
 	}
 	for o := range st.List(intent.KindRoleBinding, "") {
-		b := o.Spec.(*intent.RoleBindingSpec)
+		b := o.RoleBindingSpec()
 		if len(names) < most && st.IsInForce(b) && slices.ContainsFunc(b.Subjects, func(s intent.Subject) bool { return isExposed[s] }) {
 			names = append(names, o.Path.Name())
 		}

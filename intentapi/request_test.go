@@ -69,7 +69,7 @@ func TestSecrets(t *testing.T) {
 	s.fleet()
 	key := "c2VjcmV0LWtleQ=="
 	in := *s.store.State().Get(servicePath)
-	spec := *in.Spec.(*intent.ServiceSpec)
+	spec := *in.ServiceSpec()
 	spec.External = &intent.External{ExternalCerts: &intent.Certificates{ServiceCertificate: "c", ServicePrivateKey: key}}
 	in.Spec = &spec
 	externalServicePath := intent.Path(tgPath + "/outbound-intents/pay")

@@ -116,7 +116,7 @@ func restoreIntent(r *request) (*rest.Response, error) {
 // restoreOperations returns the operations that restore an intent, if they are legal.
 func restoreOperations(st, earlier *state.State, top intent.Path) ([]intent.Op, error) {
 	for _, o := range rolloutsWithin(st, top) {
-		if o.Spec.(*intent.RolloutSpec).Progress.Phase != waves.RollingBack {
+		if o.RolloutSpec().Progress.Phase != waves.RollingBack {
 			return nil, intent.Errorf(intent.Conflict, "rollout %s would change the %s again: abort it first", o.Path.Name(), top.Kind().Noun())
 		}
 	}

@@ -42,7 +42,7 @@ func TestRollbackValidatesAgain(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	old := *s.store.State().Get(servicePath)
-	spec := *old.Spec.(*intent.ServiceSpec)
+	spec := *old.ServiceSpec()
 	spec.Port = 0 // as if an earlier release had accepted it
 	old.Spec = &spec
 	s.as("", intent.Op{Method: intent.Put, Path: servicePath, Object: &old})
@@ -78,7 +78,7 @@ func TestRollbackKeepsPrivateKey(t *testing.T) {
 			t.Errorf("a response has a key, or no fingerprint: %s", a)
 		}
 	}
-	diff(t, "the key", key1, s.store.State().Get(servicePath).Spec.(*intent.ServiceSpec).External.ExternalCerts.ServicePrivateKey)
+	diff(t, "the key", key1, s.store.State().Get(servicePath).ServiceSpec().External.ExternalCerts.ServicePrivateKey)
 }
 
 // TestRestoreGroup goes back and forth between moments at which a service was open, closed and gone.

@@ -82,7 +82,7 @@ func countSteps(steps []waves.Step) []waves.Step {
 
 // outlineRollout returns the response about a rollout with its steps as they are stored.
 func outlineRollout(o *intent.Object) *response.Rollout {
-	spec := o.Spec.(*intent.RolloutSpec)
+	spec := o.RolloutSpec()
 	out := &response.Rollout{Name: o.Path.Name(), By: spec.By, CreatedAt: o.Metadata.CreatedAt, Strategy: spec.Strategy, Progress: spec.Progress}
 	for _, op := range spec.Ops {
 		change := response.RolloutChange{Method: op.Method, Path: op.Path}
@@ -124,7 +124,7 @@ func (r *request) readStrategy() (*waves.Strategy, error) {
 
 // canReadRollout reports whether the caller may read all objects that a rollout changes.
 func (r *request) canReadRollout(o *intent.Object) bool {
-	return !slices.ContainsFunc(o.Spec.(*intent.RolloutSpec).Ops, func(op intent.Op) bool { return !r.CanRead(op.Path) })
+	return !slices.ContainsFunc(o.RolloutSpec().Ops, func(op intent.Op) bool { return !r.CanRead(op.Path) })
 }
 
 // canAudit reports whether the audit shows an entry to the caller. Of a rollout it shows the
@@ -176,7 +176,7 @@ func getRollout(r *request) (*rest.Response, error) {
 	}
 	var states map[string]response.RolloutCluster
 	message := ""
-	if spec := o.Spec.(*intent.RolloutSpec); !spec.Progress.Phase.IsFinal() {
+	if spec := o.RolloutSpec(); !spec.Progress.Phase.IsFinal() {
 		r.Delivery.WaitForBuild(r.Context, o.Revision()) // if it takes too long, the clusters are Pending
 		states = r.Delivery.Rollout(r.Context, r.State, o)
 		message = rollout.Explain(r.State, spec, states, r.Now())
@@ -194,7 +194,7 @@ func controlRollout(action waves.Action) handler {
 			return nil, err
 		}
 		var ops []intent.Op
-		for _, op := range o.Spec.(*intent.RolloutSpec).Ops {
+		for _, op := range o.RolloutSpec().Ops {
 			ops = append(ops, intent.Op{Method: op.Method, Path: op.Path})
 		}
 		if r.AuthorizeOps(ops) != nil {
@@ -225,10 +225,10 @@ func controlRollout(action waves.Action) handler {
 // rolloutsWithin returns the active rollouts that change an object or anything below it.
 func rolloutsWithin(st *state.State, p intent.Path) []*intent.Object {
 	if p == p.Project() {
-		return slices.DeleteFunc(st.ActiveRollouts(), func(o *intent.Object) bool { return !o.Spec.(*intent.RolloutSpec).HasProject(p) })
+		return slices.DeleteFunc(st.ActiveRollouts(), func(o *intent.Object) bool { return !o.RolloutSpec().HasProject(p) })
 	}
 	return slices.DeleteFunc(st.RolloutsAt(p), func(o *intent.Object) bool {
-		spec := o.Spec.(*intent.RolloutSpec)
+		spec := o.RolloutSpec()
 		return !spec.Writes(p) && !slices.ContainsFunc(spec.Ops, func(op intent.Op) bool { return op.Path.IsWithin(p) })
 	})
 }

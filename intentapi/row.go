@@ -168,7 +168,7 @@ func (b *rowBuilder) addService(o *intent.Object, spec *intent.ServiceSpec) {
 func (b *rowBuilder) addClient(o *intent.Object, spec *intent.ClientSpec) {
 	calls := map[intent.Action][]string{}
 	for point := range b.State.List(intent.KindAccessPoint, o.Path) {
-		p := point.Spec.(*intent.AccessPointSpec)
+		p := point.AccessPointSpec()
 		calls[p.Action] = append(calls[p.Action], describeAccessPoint(p))
 	}
 	if !intent.RestrictsCallers(b.State.Get(o.Path.Service())) {

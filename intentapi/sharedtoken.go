@@ -64,7 +64,7 @@ func (r *request) deleteOldSharedTokens() (ops []intent.Op) {
 		isNeeded[request.SharedToken] = true
 	}
 	for o := range r.State.List(intent.KindSharedToken, "") {
-		if !isNeeded[o.Path.Name()] && r.Now().Sub(o.Spec.(*intent.SharedTokenSpec).ExpiresAt) > tokenMemory {
+		if !isNeeded[o.Path.Name()] && r.Now().Sub(o.SharedTokenSpec().ExpiresAt) > tokenMemory {
 			ops = append(ops, state.DeleteOp(o))
 		}
 	}
@@ -75,7 +75,7 @@ func (r *request) deleteOldSharedTokens() (ops []intent.Op) {
 func listSharedTokens(r *request) (*rest.Response, error) {
 	tokens := []response.SharedToken{}
 	for o := range r.State.List(intent.KindSharedToken, "") {
-		t := o.Spec.(*intent.SharedTokenSpec)
+		t := o.SharedTokenSpec()
 		tokens = append(tokens, response.SharedToken{ID: o.Path.Name(), Provider: t.Provider, Labels: t.Labels, TrustDomainSuffix: t.TrustDomainSuffix, ExpiresAt: t.ExpiresAt})
 	}
 	return &rest.Response{Status: http.StatusOK, Body: tokens}, nil

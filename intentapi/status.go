@@ -155,7 +155,7 @@ func (r *request) servicesAt(p intent.Path) []*intent.Object {
 
 // clusterDNSNames returns the state of the external names that lead to a cluster.
 func (r *request) clusterDNSNames(cluster *intent.Object) []response.DNSName {
-	zone := cluster.Spec.(*intent.ClusterSpec).DNS
+	zone := cluster.ClusterSpec().DNS
 	if zone == nil || !zone.IsRFC2136() {
 		return nil
 	}
@@ -165,7 +165,7 @@ func (r *request) clusterDNSNames(cluster *intent.Object) []response.DNSName {
 		if o.Kind() != intent.KindService || !r.CanSee(cluster.Path, unit) || !zone.Contains(r.State.ExternalHost(o)) {
 			continue
 		}
-		if r.State.IsAppOnCluster(unit.Group(), o.Spec.(*intent.ServiceSpec).App, cluster) { // else only its clients run there
+		if r.State.IsAppOnCluster(unit.Group(), o.ServiceSpec().App, cluster) { // else only its clients run there
 			services = append(services, o)
 		}
 	}

@@ -25,7 +25,7 @@ func (s *Server) checkUnauthenticated(cluster intent.Path) error {
 		return errUnknownCluster
 	case st.HasJoinedAgent(cluster):
 		return errBesideAgent
-	case s.config.RequireCredentials && !record.Spec.(*intent.ClusterSpec).AllowUnauthenticated:
+	case s.config.RequireCredentials && !record.ClusterSpec().AllowUnauthenticated:
 		return errNotAllowed
 	}
 	return nil

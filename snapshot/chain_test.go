@@ -51,9 +51,9 @@ func chainCosts(t *testing.T, chain fleettest.Chain) map[string]chainCost {
 	costs := map[string]chainCost{"first build": {Generated: generated()}}
 	newShop := fleettest.ShopPath(chain.Shops)
 	moved, center := chain.ShopOp(t, 0), chain.Ops(t)[0]
-	moved.Object.Spec.(*intent.ClusterSpec).Region = "south"
-	center.Object.Spec.(*intent.ClusterSpec).Gateways[0].Addresses = []string{"203.0.113.99"}
-	group := fleettest.CopySpec(fleettest.ChainGroup, m.State().Get(fleettest.ChainGroup).Spec.(*intent.GroupSpec))
+	moved.Object.ClusterSpec().Region = "south"
+	center.Object.ClusterSpec().Gateways[0].Addresses = []string{"203.0.113.99"}
+	group := fleettest.CopySpec(fleettest.ChainGroup, m.State().Get(fleettest.ChainGroup).GroupSpec())
 	group.SidecarScope = true
 	for _, step := range []struct {
 		name string
@@ -138,7 +138,7 @@ func BenchmarkChain(b *testing.B) {
 	m := fleettest.Shops(b, chain)
 	cache := newCache(m)
 	cache.buildAll(m.State())
-	group := m.State().Get(fleettest.ChainGroup).Spec.(*intent.GroupSpec)
+	group := m.State().Get(fleettest.ChainGroup).GroupSpec()
 	n := 0
 	for name, change := range map[string]func() intent.Op{
 		"shop": func() intent.Op { return chain.ShopOp(b, chain.Shops+n) },

@@ -350,7 +350,7 @@ func TestDrainingRoutesOfChain(t *testing.T) {
 		t.Errorf("error %v, warnings (-want +got):\n%s", err, diff)
 	}
 	for o := range m.State().List(intent.KindDrainingRoute, "") {
-		got := o.Spec.(*intent.DrainingRouteSpec)
+		got := o.DrainingRouteSpec()
 		if diff := cmp.Diff(&intent.DrainingRouteSpec{Pods: got.Pods, Servers: []intent.Path{center}}, got); diff != "" {
 			t.Errorf("a retention (-want +got):\n%s", diff)
 		}

@@ -78,7 +78,7 @@ func TestChangedClusterReachesItsPeers(t *testing.T) {
 		cache := newBuiltCache(m)
 		for range 12 {
 			path, model := fleettest.ClusterPath(roll("cluster", clusters+1)), m.State().Get(fleettest.ClusterPath(roll("record", clusters)))
-			spec := fleettest.CopySpec(path, model.Spec.(*intent.ClusterSpec))
+			spec := fleettest.CopySpec(path, model.ClusterSpec())
 			spec.Authorities = nil
 			op := fleettest.PutOp(t, path, spec)
 			op.Object.Metadata.Labels = m.State().Get(fleettest.ClusterPath(roll("labels", clusters))).Metadata.Labels
@@ -240,7 +240,7 @@ func TestIncrementalBuildAfterEditOfOneApp(t *testing.T) {
 			if group == nil {
 				continue
 			}
-			spec := fleettest.CopySpec(group.Path, group.Spec.(*intent.GroupSpec))
+			spec := fleettest.CopySpec(group.Path, group.GroupSpec())
 			app := drawOne(rt, "app", "server", "client", "unrelated")
 			if rapid.Bool().Draw(rt, "changes the account") {
 				spec.ServiceAccounts = map[string]string{app: drawOne(rt, "account", "a", "b")}

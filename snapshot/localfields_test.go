@@ -24,7 +24,7 @@ func TestLocalFieldsChangeNoOtherCluster(t *testing.T) {
 		roll := fleettest.SeededDice(seed)
 		m := fleettest.RandomFleet(t, roll, fleettest.FleetSize{Clusters: clusters, Groups: 4, PerGroup: 4, Namespaces: 2}, fleettest.NewTally()).Store
 		before, record := newBuiltCache(m), *m.State().Get(fleettest.ClusterPath(roll("cluster", clusters)))
-		record.Spec = record.Spec.(*intent.ClusterSpec).WithFields(claim, intent.LocalClusterFields)
+		record.Spec = record.ClusterSpec().WithFields(claim, intent.LocalClusterFields)
 		m.MustApply(t, intent.Op{Method: intent.Put, Path: record.Path, Object: &record})
 		after := newBuiltCache(m)
 		for other := range m.State().List(intent.KindCluster, "") {

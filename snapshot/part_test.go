@@ -94,7 +94,7 @@ func regionalMesh(t testing.TB, clusters int) *fleettest.MemoryStore {
 		group.Placements[i].Clusters = fleettest.ClusterRefs(all...)
 	}
 	service := fleettest.ServiceOps(t, 0, 0)
-	service[0].Object.Spec.(*intent.ServiceSpec).Scope = intent.ScopeRegion
+	service[0].Object.ServiceSpec().Scope = intent.ScopeRegion
 	m.MustApply(t, append(fleettest.GroupOps(t, 0, group), service...)...)
 	return m
 }

@@ -147,7 +147,7 @@ func TestQuarantineLeavesNames(t *testing.T) {
 		records, _ := plan.DNSRecords(st, "shop.example")
 		out = records[0].Targets
 		for o := range st.List(intent.KindDrainingRoute, "") {
-			r := o.Spec.(*intent.DrainingRouteSpec)
+			r := o.DrainingRouteSpec()
 			for _, cluster := range append(st.FormerServers(r), st.DrainingRouteCallers(r)...) {
 				out = append(out, cluster.Name())
 			}

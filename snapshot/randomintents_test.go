@@ -207,7 +207,7 @@ func randomGeneratorResult(t *testing.T, rt *rapid.T, generator, cluster intent.
 	spec := &intent.GeneratorResultSpec{}
 	names := map[string]bool{}
 	for range rapid.IntRange(0, 3).Draw(rt, "objects") {
-		o := randomIstioResource(t, rt, fleettest.IstioResourcePath(0, 0)).Object.Spec.(*intent.IstioResourceSpec).Resource
+		o := randomIstioResource(t, rt, fleettest.IstioResourcePath(0, 0)).Object.IstioResourceSpec().Resource
 		o.Metadata.Namespace = "shop"
 		host := drawOne(rt, "generated host", "svc0.shop.mesh.internal", "svc0.shop.svc.cluster.local", "a.example", "h.example.com")
 		o.Spec = bytes.ReplaceAll(bytes.ReplaceAll(o.Spec, []byte("one.example.com"), []byte(host)), []byte("h.example.com"), []byte(host))

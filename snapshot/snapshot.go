@@ -29,7 +29,7 @@ type Snapshot struct {
 
 // newSnapshot returns the snapshot of a cluster with a view.
 func newSnapshot(cluster *intent.Object, revision intent.Revision, v *view) *Snapshot {
-	return &Snapshot{Cluster: cluster.Path, Revision: revision, Delivery: cluster.Spec.(*intent.ClusterSpec).Delivery, view: v}
+	return &Snapshot{Cluster: cluster.Path, Revision: revision, Delivery: cluster.ClusterSpec().Delivery, view: v}
 }
 
 // Resources returns the cluster's objects of one type, whether they go over xDS or in a

@@ -107,7 +107,7 @@ func (u *stateUpdate) applyDelta(cluster intent.Path, d clusterDelta) {
 		u.unbuilt[cluster] = struct{}{}
 		return
 	}
-	delivery := record.Spec.(*intent.ClusterSpec).Delivery
+	delivery := record.ClusterSpec().Delivery
 	if len(d) == 0 && delivery == was.Delivery {
 		return
 	}

@@ -81,7 +81,7 @@ func checkCIDR(s string) string {
 
 // ClientGroup returns the group to which a client's app belongs.
 func ClientGroup(client *Object) Path {
-	if g := client.Spec.(*ClientSpec).Group; g != nil {
+	if g := client.ClientSpec().Group; g != nil {
 		return g.Path()
 	}
 	return client.Path.Group()

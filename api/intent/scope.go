@@ -35,7 +35,7 @@ func (s Scope) IsShared() bool { return s == ScopeZone || s == ScopeRegion || s.
 // ValueOf returns the value that the clusters of one shared scope have in common. It is false if
 // the cluster has none, or if the scope is not shared.
 func (s Scope) ValueOf(cluster *Object) (value string, ok bool) {
-	switch spec := cluster.Spec.(*ClusterSpec); {
+	switch spec := cluster.ClusterSpec(); {
 	case s == ScopeRegion:
 		return spec.Region, spec.Region != ""
 	case s == ScopeZone: // several regions may have a zone of the same name

@@ -309,7 +309,7 @@ func SplitLabel(s string) (key, value string) {
 }
 
 // RestrictsCallers reports whether only declared clients can call the ports of a service.
-func RestrictsCallers(service *Object) bool { return service.Spec.(*ServiceSpec).restrictsCallers() }
+func RestrictsCallers(service *Object) bool { return service.ServiceSpec().restrictsCallers() }
 
 func (s *ServiceSpec) restrictsCallers() bool {
 	return s.Authorization != AuthorizeOpen && !s.IsAudited()

@@ -19,7 +19,7 @@ import (
 
 // IsSameService reports whether two service intents describe the same service.
 func IsSameService(a, b *Object) bool {
-	one, other := a.Spec.(*ServiceSpec), b.Spec.(*ServiceSpec)
+	one, other := a.ServiceSpec(), b.ServiceSpec()
 	return a.Path.Group() == b.Path.Group() && one.App == other.App && one.ServiceName == other.ServiceName
 }
 
@@ -27,14 +27,14 @@ func IsSameService(a, b *Object) bool {
 // whether it is headless, its scope, its traffic policy and its TLS type. The other fields are
 // either the same in all service intents, or those of the first one.
 func MergeServiceSpecs(services []*Object) *ServiceSpec {
-	first := services[0].Spec.(*ServiceSpec)
+	first := services[0].ServiceSpec()
 	if len(services) == 1 {
 		return first
 	}
 	service := *first
 	service.Ports = slices.Clone(first.Ports)
 	for _, in := range services[1:] {
-		service.add(in.Spec.(*ServiceSpec))
+		service.add(in.ServiceSpec())
 	}
 	return &service
 }
@@ -55,7 +55,7 @@ func (s *ServiceSpec) add(other *ServiceSpec) {
 
 // mergeShared fills in the empty shared fields of the struct ours from theirs, which belongs
 // to the service intent other. It adds a violation for each shared field that both give differently.
-// The tag service of a field says whether it is shared, see [MergeServiceSpecs]; fields without
+// The tag service of a field says whether it is shared, see [ServiceSpec]; fields without
 // the tag follow defaultRule.
 func mergeShared(ours, theirs reflect.Value, defaultRule string, v *field.Violations, other Path) {
 	for i := range ours.NumField() {
@@ -89,8 +89,8 @@ func (p ServicePort) leadsToSamePort(other ServicePort) bool {
 
 // HaveCommonPort reports whether two services of the same pods lead to the same port of them.
 func HaveCommonPort(a, b *Object) bool {
-	theirs := b.Spec.(*ServiceSpec).AllPorts()
-	return slices.ContainsFunc(a.Spec.(*ServiceSpec).AllPorts(), func(p ServicePort) bool { return slices.ContainsFunc(theirs, p.leadsToSamePort) })
+	theirs := b.ServiceSpec().AllPorts()
+	return slices.ContainsFunc(a.ServiceSpec().AllPorts(), func(p ServicePort) bool { return slices.ContainsFunc(theirs, p.leadsToSamePort) })
 }
 
 // PodPort returns the port of the pods to which the port leads. Without a TargetPort it
@@ -105,7 +105,7 @@ func (p ServicePort) describe() string {
 // CheckAgreement adds a violation for each field in which a service intent contradicts another one
 // of the same service. The function host returns the global name of a service intent.
 func CheckAgreement(in, other *Object, host func(*Object) string, v *field.Violations) {
-	spec, theirs := in.Spec.(*ServiceSpec), other.Spec.(*ServiceSpec)
+	spec, theirs := in.ServiceSpec(), other.ServiceSpec()
 	same := func(at *field.Violations, ours, theirs string) {
 		if ours != theirs {
 			at.Add("%s describes the same service with %q: give the same", other.Path, theirs)
@@ -137,7 +137,7 @@ func (s *ServiceSpec) checkSamePorts(other *Object, v *field.Violations) {
 		if i > 0 {
 			at = v.In("ports").At(i - 1)
 		}
-		for _, theirs := range other.Spec.(*ServiceSpec).AllPorts() {
+		for _, theirs := range other.ServiceSpec().AllPorts() {
 			switch isSame := p.hasSameNumber(theirs); {
 			case isSame && p.describe() != theirs.describe():
 				at.Add("%s describes port %d of the same service as %s: give the same", other.Path, p.Port, theirs.describe())
@@ -152,7 +152,7 @@ func (s *ServiceSpec) checkSamePorts(other *Object, v *field.Violations) {
 // service intent of the same service asks for a declared client or a token. It compares the ports
 // of the pods, because that is where Istio checks callers.
 func (s *ServiceSpec) checkSameCallers(other *Object, v *field.Violations) {
-	theirs := other.Spec.(*ServiceSpec)
+	theirs := other.ServiceSpec()
 	i := slices.IndexFunc(s.AllPorts(), func(p ServicePort) bool { return slices.ContainsFunc(theirs.AllPorts(), p.leadsToSamePort) })
 	if i < 0 {
 		return

@@ -25,7 +25,7 @@ type Attribution struct {
 	Changed  func() map[response.ObjectRef]bool // returns the objects that the rollout changes there
 }
 
-func (a *Attribution) spec() *intent.RolloutSpec { return a.Rollout.Spec.(*intent.RolloutSpec) }
+func (a *Attribution) spec() *intent.RolloutSpec { return a.Rollout.RolloutSpec() }
 
 // changesKind reports whether the rollout changes any object of a kind.
 func (a *Attribution) changesKind(kind string) bool {

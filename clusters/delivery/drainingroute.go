@@ -43,7 +43,7 @@ func (o *Observer) DrainingRouteWarnings(ctx context.Context, st *state.State, p
 func (o *Observer) describeDrainingRoutes(ctx context.Context, st *state.State, p, cluster intent.Path) (out []plan.Problem) {
 	awaited := o.Awaited(ctx, st)
 	for route := range st.List(intent.KindDrainingRoute, "") {
-		r := route.Spec.(*intent.DrainingRouteSpec)
+		r := route.DrainingRouteSpec()
 		services := slices.DeleteFunc(st.ServicesOfPods(r.Pods), func(in *intent.Object) bool { return !in.Path.IsWithin(p) && !p.IsWithin(in.Path) })
 		if len(services) == 0 || cluster != "" && len(awaited(route, cluster)) == 0 {
 			continue

@@ -19,7 +19,7 @@ import (
 // have lost it since, by provider/cluster. It does not wait for the snapshot cache: clusters that
 // it has not built are Pending.
 func (o *Observer) Rollout(ctx context.Context, st *state.State, rollout *intent.Object) map[string]response.RolloutCluster {
-	spec, isBuilt := rollout.Spec.(*intent.RolloutSpec), o.isBuilt(rollout.Revision())
+	spec, isBuilt := rollout.RolloutSpec(), o.isBuilt(rollout.Revision())
 	watched := watchedClusters(st, spec)
 	changed := sync.OnceValue(func() map[intent.Path]map[response.ObjectRef]bool { return o.changedObjects.of(st, rollout) })
 	v, out := o.newView(ctx, st, watched...), make(map[string]response.RolloutCluster, len(watched))
@@ -82,7 +82,7 @@ func RolloutState(st *state.State, r *intent.RolloutSpec, cluster intent.Path, d
 	if step.RollbackRevision > 0 {
 		c.since = intent.Revision(step.RollbackRevision)
 	}
-	hasXDS := st.ForCluster(cluster).Get(cluster).Spec.(*intent.ClusterSpec).Delivery != intent.DeliverBundle
+	hasXDS := st.ForCluster(cluster).Get(cluster).ClusterSpec().Delivery != intent.DeliverBundle
 	installer := st.ClusterStatus(cluster).Installer
 	if installer != nil {
 		c.checkInstaller(installer)

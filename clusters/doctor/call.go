@@ -43,7 +43,7 @@ func (x *CallExaminer) Examine(leg traffic.Leg, d *response.Destination) (notes 
 		return nil
 	}
 	c := &callChecks{
-		CallExaminer: x, Leg: leg, destination: d, service: leg.Service.Spec.(*intent.ServiceSpec),
+		CallExaminer: x, Leg: leg, destination: d, service: leg.Service.ServiceSpec(),
 		client: x.newChecks(leg.From), server: x.newChecks(leg.To), isRemote: leg.From != leg.To,
 	}
 	if c.isRemote {
@@ -62,7 +62,7 @@ func (x *CallExaminer) Examine(leg traffic.Leg, d *response.Destination) (notes 
 
 func (x *CallExaminer) newChecks(cluster intent.Path) *checks {
 	e := &checks{
-		needs: &needs{cluster: cluster, record: x.State.Get(cluster).Spec.(*intent.ClusterSpec)},
+		needs: &needs{cluster: cluster, record: x.State.Get(cluster).ClusterSpec()},
 		state: x.State, cache: newIntentCache(), facts: x.State.Facts(cluster).Facts,
 	}
 	if e.facts != nil && e.facts.Kubernetes != nil {

@@ -26,7 +26,7 @@ const (
 
 // healthyFacts returns the facts of a cluster that is as its record and the intents say.
 func healthyFacts(st *state.State, cluster intent.Path) *intent.ClusterFacts {
-	record := st.Get(cluster).Spec.(*intent.ClusterSpec)
+	record := st.Get(cluster).ClusterSpec()
 	k := &intent.KubernetesFacts{
 		Istiods: []intent.IstiodFacts{{Namespace: "istio-system", Revision: "default", ClusterDomain: "cluster.local", AcceptsAnyTrustDomain: true}},
 		Roots:   []string{fleetRoot}, Network: record.Network, Localities: []intent.Locality{{Region: record.Region, Zone: record.Zone}},

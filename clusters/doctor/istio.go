@@ -124,7 +124,7 @@ func (e *checks) trustDomainsOf(clusters []intent.Path) []string {
 		domains := map[string]bool{}
 		for _, o := range e.state.RecordsOf(clusters) {
 			if o != nil { // a rollout may add the cluster
-				domains[o.Spec.(*intent.ClusterSpec).TrustDomain] = true
+				domains[o.ClusterSpec().TrustDomain] = true
 			}
 		}
 		e.cache.trustDomains[key] = slices.Collect(maps.Keys(domains))

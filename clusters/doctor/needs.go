@@ -98,7 +98,7 @@ func (c appCache) needsOf(st *state.State, cluster intent.Path) *needs {
 	if object == nil {
 		return n
 	}
-	n.record = object.Spec.(*intent.ClusterSpec)
+	n.record = object.ClusterSpec()
 	isExposed, hasEgress, isSeen := false, false, map[intent.Path]bool{}
 	for o := range st.SelectingCluster(cluster) {
 		group, isGroup := o.Spec.(*intent.GroupSpec)
@@ -161,7 +161,7 @@ func keyOf(list []intent.Path) listKey { return listKey{&list[0], len(list)} }
 func newApp(st *state.State, group *intent.Object, name string) *app {
 	a := &app{}
 	for in := range st.List(intent.KindService, group.Path) {
-		spec := in.Spec.(*intent.ServiceSpec)
+		spec := in.ServiceSpec()
 		if spec.App != name {
 			continue
 		}
@@ -176,39 +176,39 @@ func newApp(st *state.State, group *intent.Object, name string) *app {
 		clients = append(clients, st.Get(p))
 	}
 	for _, client := range clients {
-		spec := client.Spec.(*intent.ClientSpec)
+		spec := client.ClientSpec()
 		if spec.App != name || intent.ClientGroup(client) != group.Path {
 			continue
 		}
 		in := st.Get(client.Path.Service())
 		a.outgoing = addCall(a.outgoing, st, in, client)
-		account := cmp.Or(spec.ServiceAccount, group.Spec.(*intent.GroupSpec).ServiceAccounts[name])
+		account := cmp.Or(spec.ServiceAccount, group.GroupSpec().ServiceAccounts[name])
 		for _, namespace := range st.ClientNamespaces(client) {
 			a.workloads = append(a.workloads, workload{
 				Workload: intent.Workload{Namespace: namespace, Selector: spec.AppLabel},
-				path:     client.Path, account: account, isInMesh: in.Spec.(*intent.ServiceSpec).HasSidecar(),
+				path:     client.Path, account: account, isInMesh: in.ServiceSpec().HasSidecar(),
 			})
 		}
 	}
 	for o := range st.List(intent.KindExternalService, group.Path) {
-		spec := o.Spec.(*intent.ExternalServiceSpec)
+		spec := o.ExternalServiceSpec()
 		a.hasEgress = a.hasEgress || spec.App == name && spec.EgressGateway
 	}
 	return a
 }
 
 func serviceWorkload(st *state.State, group, service *intent.Object) workload {
-	spec := service.Spec.(*intent.ServiceSpec)
+	spec := service.ServiceSpec()
 	return workload{
 		Workload: intent.Workload{Namespace: st.Namespace(service.Path), Selector: spec.AppLabel, Service: spec.ServiceName},
-		path:     service.Path, account: group.Spec.(*intent.GroupSpec).ServiceAccounts[spec.App], ports: spec.AllPorts(), isInMesh: spec.HasSidecar(),
+		path:     service.Path, account: group.GroupSpec().ServiceAccounts[spec.App], ports: spec.AllPorts(), isInMesh: spec.HasSidecar(),
 	}
 }
 
 // addCall adds the call of a client, unless a like one is there or it can't use mutual TLS.
 func addCall(calls []call, st *state.State, in, client *intent.Object) []call {
-	spec, visibility := in.Spec.(*intent.ServiceSpec), st.Visibility(in)
-	key := callKey{in.Path.Group(), intent.ClientGroup(client), spec.App, client.Spec.(*intent.ClientSpec).App, visibility.Scope()}
+	spec, visibility := in.ServiceSpec(), st.Visibility(in)
+	key := callKey{in.Path.Group(), intent.ClientGroup(client), spec.App, client.ClientSpec().App, visibility.Scope()}
 	if !spec.HasSidecar() || slices.ContainsFunc(calls, func(c call) bool { return c.key == key }) {
 		return calls
 	}

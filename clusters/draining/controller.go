@@ -85,7 +85,7 @@ func (c *Controller) check(ctx context.Context) {
 			continue
 		}
 		if p.awaited != "" {
-			pods := o.Spec.(*intent.DrainingRouteSpec).Pods
+			pods := o.DrainingRouteSpec().Pods
 			c.config.Logger.Warn("gateways drop routes that a cluster may still use, because it has not confirmed their removal in time",
 				"cluster", p.awaited.ClusterName(), "group", string(pods.Group), "app", pods.App)
 		}
@@ -102,7 +102,7 @@ func (c *Controller) check(ctx context.Context) {
 
 // update checks the callers of a draining route. While one of them stays away, it checks only that one.
 func (p progress) update(st *state.State, o *intent.Object, awaited delivery.AwaitedFunc, now time.Time) progress {
-	callers := st.DrainingRouteCallers(o.Spec.(*intent.DrainingRouteSpec))
+	callers := st.DrainingRouteCallers(o.DrainingRouteSpec())
 	if _, isCaller := slices.BinarySearch(callers, p.awaited); isCaller && len(awaited(o, p.awaited)) > 0 {
 		return p
 	}

@@ -100,7 +100,7 @@ func (c *Controller) check(ctx context.Context) {
 }
 
 func (c *Controller) decide(ctx context.Context, st *state.State, o *intent.Object, w *watch) Decision {
-	r := o.Spec.(*intent.RolloutSpec)
+	r := o.RolloutSpec()
 	if NeedsGrants(r, waves.Resume) {
 		if reason := w.grants.lostGrant(ctx, st, o); reason != "" {
 			return Decision{waves.Abort, reason}
@@ -127,11 +127,11 @@ func (c *Controller) decide(ctx context.Context, st *state.State, o *intent.Obje
 // isAffected reports whether the writes since an older State may concern the intents of a rollout. For
 // the writes of other tenants, its cost does not depend on the size of the rollout.
 func (c *Controller) isAffected(old, st *state.State, o *intent.Object) bool {
-	r := o.Spec.(*intent.RolloutSpec)
+	r := o.RolloutSpec()
 	if old == nil || old.Revision() == st.Revision() {
 		return old == nil
 	}
-	if !reflect.DeepEqual(old.Get(o.Path).Spec.(*intent.RolloutSpec).Ops, r.Ops) {
+	if !reflect.DeepEqual(old.Get(o.Path).RolloutSpec().Ops, r.Ops) {
 		return true // a write has amended it
 	}
 	transactions, isKnown := c.config.Store.Since(old.Revision())
@@ -176,7 +176,7 @@ func (c *Controller) act(ctx context.Context, o *intent.Object, d Decision) {
 		if st.Get(o.Path) != o {
 			return nil, errors.New("the rollout has changed since it was checked")
 		}
-		if NeedsGrants(o.Spec.(*intent.RolloutSpec), d.Action) { // they also depend on clusters
+		if NeedsGrants(o.RolloutSpec(), d.Action) { // they also depend on clusters
 			if reason := LostGrant(ctx, st, o); reason != "" {
 				d = Decision{waves.Abort, reason}
 			}

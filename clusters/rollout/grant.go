@@ -22,7 +22,7 @@ func NeedsGrants(r *intent.RolloutSpec, action waves.Action) bool {
 // The result is meaningless if ctx has ended.
 func LostGrant(ctx context.Context, st *state.State, rollout *intent.Object) string {
 	staged := st.WithRollout(rollout)
-	ops := slices.DeleteFunc(slices.Clone(rollout.Spec.(*intent.RolloutSpec).Ops), func(op intent.Op) bool { return staged.Get(op.Path) == st.Get(op.Path) })
+	ops := slices.DeleteFunc(slices.Clone(rollout.RolloutSpec().Ops), func(op intent.Op) bool { return staged.Get(op.Path) == st.Get(op.Path) })
 	err := grant.CheckIntents(staged, ops)
 	if err == nil {
 		err = grant.CheckObjects(ctx, diff.OfRollout(st, rollout), ops)
@@ -49,7 +49,7 @@ func (g *grantWatch) lostGrant(ctx context.Context, st *state.State, rollout *in
 		return reason
 	}
 	*g = grantWatch{}
-	for _, project := range grant.GrantingProjects(rollout.Spec.(*intent.RolloutSpec).Ops) {
+	for _, project := range grant.GrantingProjects(rollout.RolloutSpec().Ops) {
 		(*g)[project] = st.Get(project)
 	}
 	return ""

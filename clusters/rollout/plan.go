@@ -100,7 +100,7 @@ func withoutFailover(all []traffic.Dependency) []traffic.Dependency {
 func FindOverlapping(st *state.State, units, projects []intent.Path, others []*intent.Object) (found []*intent.Object) {
 	for _, o := range others {
 		services := slices.DeleteFunc(slices.Clone(units), func(p intent.Path) bool {
-			return p.Kind() != intent.KindService || isOfOtherTenant(st, projects, p) || isOfOtherTenant(st, o.Spec.(*intent.RolloutSpec).Projects, p)
+			return p.Kind() != intent.KindService || isOfOtherTenant(st, projects, p) || isOfOtherTenant(st, o.RolloutSpec().Projects, p)
 		})
 		if len(services) == 0 {
 			continue
@@ -188,7 +188,7 @@ func namedClusters(st *state.State, w waves.Wave) ([]intent.Path, error) {
 // Clusters that are in no step get the change at the end.
 func Verify(ctx context.Context, st *state.State, rollout *intent.Object) error {
 	staged := diff.OfRollout(st, rollout)
-	projects := rollout.Spec.(*intent.RolloutSpec).Projects
+	projects := rollout.RolloutSpec().Projects
 	isIgnored := func(p intent.Path) bool { return isOfOtherTenant(st, projects, p) }
 	err := admission.Validate(ctx, staged, nil)
 	if rejection, ok := errors.AsType[*intent.Error](err); err != nil && (!ok || !isIgnored(rejection.Path)) {
@@ -202,7 +202,7 @@ func Verify(ctx context.Context, st *state.State, rollout *intent.Object) error 
 	if found := FindOverlapping(st, change.units, projects, active[:slices.Index(active, rollout)]); len(found) > 0 {
 		return fmt.Errorf("rollout %s affects the same services", found[0].Path.Name())
 	}
-	steps := rollout.Spec.(*intent.RolloutSpec).Progress.Steps
+	steps := rollout.RolloutSpec().Progress.Steps
 	stepOf := func(cluster intent.Path) int {
 		if i := slices.IndexFunc(steps, func(s waves.Step) bool { return s.Has(cluster.ClusterName()) }); i >= 0 {
 			return i

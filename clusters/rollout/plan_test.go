@@ -69,7 +69,7 @@ func start(t *testing.T, store *fleettest.MemoryStore, s waves.Strategy, ops ...
 }
 
 func specOf(st *state.State, rollout intent.Path) *intent.RolloutSpec {
-	return st.Get(rollout).Spec.(*intent.RolloutSpec)
+	return st.Get(rollout).RolloutSpec()
 }
 
 // control returns an action that comes a second after the last one.

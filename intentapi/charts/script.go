@@ -47,7 +47,7 @@ type gateway struct{ Name, Namespace, Values string }
 // Script returns the shell script that makes an empty Kubernetes cluster the one of a valid record.
 // The warnings name the parts that it does not install.
 func Script(cluster *intent.Object, in Invitation) (text string, warnings []string, err error) {
-	record := cluster.Spec.(*intent.ClusterSpec)
+	record := cluster.ClusterSpec()
 	s := script{
 		Name: cluster.Path.ClusterName(), Network: record.Network, Token: in.Token,
 		Locality: map[string]string{"region": record.Region, "zone": record.Zone},
@@ -71,7 +71,7 @@ func Script(cluster *intent.Object, in Invitation) (text string, warnings []stri
 
 // SharedScript returns the script for all sites of a shared token. Each gives it its name.
 func SharedScript(token *intent.SharedTokenSpec, in Invitation) (string, error) {
-	site := token.Cluster(siteName).Spec.(*intent.ClusterSpec)
+	site := token.Cluster(siteName).ClusterSpec()
 	s := script{
 		Name: token.Provider + "/" + siteName, Network: site.Network, Token: strings.Replace(in.Token, access.AnyCluster, siteName, 1), IsShared: true,
 		SiteValues: []string{"global.multiCluster.clusterName=" + siteName, "global.network=" + site.Network, "meshConfig.trustDomain=" + site.TrustDomain},

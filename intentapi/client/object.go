@@ -10,7 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 )
 
-// GetObject returns the object at a path. Its Spec has the type of its kind, such as *[intent.MergeServiceSpecs].
+// GetObject returns the object at a path. Its Spec has the type of its kind, such as *[intent.ServiceSpec].
 func (c *Client) GetObject(ctx context.Context, path intent.Path) (response.Object, error) {
 	object := response.Object{Spec: intent.NewSpec(path.Kind())}
 	err := c.Get(ctx, string(path), nil, &object)

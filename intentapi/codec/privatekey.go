@@ -160,7 +160,7 @@ func KeysOf(p intent.Path, o *intent.Object) (keys []intent.KeyRef) {
 		return []intent.KeyRef{{Path: p, Fingerprint: intent.KeyFingerprint(key)}}
 	}
 	if o != nil && p.Kind() == intent.KindRollout {
-		for _, op := range o.Spec.(*intent.RolloutSpec).Ops {
+		for _, op := range o.RolloutSpec().Ops {
 			keys = append(keys, KeysOf(op.Path, op.Object)...)
 		}
 	}

@@ -101,7 +101,7 @@ func WithAppIntent(group *intent.Object, part Part, a *AppIntent, clusters Clust
 		return nil, nil, err
 	}
 	placement.PlacementIntent = part.Above + "/" + part.Name
-	next, spec := *group, *group.Spec.(*intent.GroupSpec)
+	next, spec := *group, *group.GroupSpec()
 	spec.Placements = slices.DeleteFunc(slices.Clone(spec.Placements), func(p intent.Placement) bool {
 		return p.IntentName() == placement.PlacementIntent && p.App != placement.App
 	})
@@ -121,7 +121,7 @@ func WithAppIntent(group *intent.Object, part Part, a *AppIntent, clusters Clust
 
 // WithoutAppIntent returns a group without the placement that an app intent stands for.
 func WithoutAppIntent(group *intent.Object, part Part) *intent.Object {
-	next, spec := *group, *group.Spec.(*intent.GroupSpec)
+	next, spec := *group, *group.GroupSpec()
 	spec.Placements = slices.DeleteFunc(slices.Clone(spec.Placements), func(p intent.Placement) bool { return p.IntentName() == part.Above+"/"+part.Name })
 	next.Spec = &spec
 	return &next
@@ -131,7 +131,7 @@ func WithoutAppIntent(group *intent.Object, part Part) *intent.Object {
 // placement intent. Clusters that a selector matches are named.
 func AppIntentsOf(st *state.State, group *intent.Object, placementIntent string) []AppIntent {
 	out := []AppIntent{}
-	for _, p := range group.Spec.(*intent.GroupSpec).Placements {
+	for _, p := range group.GroupSpec().Placements {
 		above, name := p.SplitIntentName()
 		if above != placementIntent {
 			continue

@@ -86,7 +86,7 @@ func WithoutLabel(cluster *intent.Object, label string) *intent.Object {
 // MergeGroup returns a group after a write in EMCO's form. That form says nothing of where
 // the apps run, so the group keeps all that only other writes can say.
 func MergeGroup(old, written *intent.Object) *intent.Object {
-	next, spec, from := *written, *old.Spec.(*intent.GroupSpec), written.Spec.(*intent.GroupSpec)
+	next, spec, from := *written, *old.GroupSpec(), written.GroupSpec()
 	if from.LogicalCloud != spec.LogicalCloud || from.Namespace != "" {
 		spec.LogicalCloud, spec.Namespace = from.LogicalCloud, from.Namespace
 	}

@@ -48,7 +48,7 @@ func listBelow(st *state.State, roots []intent.Path) (paths []intent.Path) {
 			paths = append(paths, o.Path)
 		}
 		for _, o := range st.RolloutsAt(root) {
-			for _, op := range o.Spec.(*intent.RolloutSpec).Resolved.Ops {
+			for _, op := range o.RolloutSpec().Resolved.Ops {
 				if op.Path != root && op.Path.IsWithin(root) {
 					paths = append(paths, op.Path)
 				}

@@ -43,7 +43,7 @@ func checkAmendedRollouts(next *state.State, ops []intent.Op, changes []state.Ch
 		if c.Path.Kind() != intent.KindRollout || c.Old == nil || c.New == nil {
 			continue
 		}
-		was, is := c.Old.Spec.(*intent.RolloutSpec), c.New.Spec.(*intent.RolloutSpec)
+		was, is := c.Old.RolloutSpec(), c.New.RolloutSpec()
 		if !is.Confined || is.Progress.Phase.IsFinal() || reflect.DeepEqual(was.Ops, is.Ops) {
 			continue
 		}
@@ -72,7 +72,7 @@ func checkRolloutGrants(ctx context.Context, w *write) error {
 		return grant.CheckMetricQuery(w.state, c.Ops, w.Strategy.Metric.Query)
 	case c.Kind == rules.ControlRollout:
 		o := w.state.Get(c.Control.Rollout)
-		if !rollout.NeedsGrants(o.Spec.(*intent.RolloutSpec), c.Control.Action) {
+		if !rollout.NeedsGrants(o.RolloutSpec(), c.Control.Action) {
 			return nil
 		}
 		if reason := rollout.LostGrant(ctx, w.state, o); reason != "" {

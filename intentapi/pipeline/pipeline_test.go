@@ -120,7 +120,7 @@ func TestWriteDuringRollout(t *testing.T) {
 
 			var got []string
 			for _, o := range h.State().Rollouts() {
-				got = append(got, string(o.Spec.(*intent.RolloutSpec).Progress.Phase))
+				got = append(got, string(o.RolloutSpec().Progress.Phase))
 			}
 			for _, c := range result.Changes {
 				if c.Path.Kind() != intent.KindRollout {

@@ -68,7 +68,7 @@ func (w *write) supersedeRepeatedRollouts() bool {
 		return false
 	}
 	for _, o := range rules.Overlaps(w.state, w.command.Ops) {
-		if len(o.Repeated) > 0 && o.Rollout.Spec.(*intent.RolloutSpec).Progress.Phase != waves.RollingBack {
+		if len(o.Repeated) > 0 && o.Rollout.RolloutSpec().Progress.Phase != waves.RollingBack {
 			w.supersede(o.Rollout)
 		}
 	}
@@ -86,7 +86,7 @@ func (w *write) supersedeRepeatedRollouts() bool {
 // rollout, so that nobody drops a change by accident, or a change that they may not write.
 func (w *write) supersede(o *intent.Object) bool {
 	own := intent.RolloutSpec{Ops: w.command.Ops}
-	if slices.ContainsFunc(o.Spec.(*intent.RolloutSpec).Ops, func(op intent.Op) bool { return !own.Writes(op.Path) }) {
+	if slices.ContainsFunc(o.RolloutSpec().Ops, func(op intent.Op) bool { return !own.Writes(op.Path) }) {
 		return false
 	}
 	w.command.Supersedes = append(w.command.Supersedes, o.Path)
@@ -115,7 +115,7 @@ func (w *write) onlyRevokes() bool {
 			return false
 		case kind == intent.KindAccessPoint:
 			keepsClient := w.diff.New.Get(op.Path.Parent()) != nil
-			if keepsClient && was.Spec.(*intent.AccessPointSpec).Action != intent.Allow {
+			if keepsClient && was.AccessPointSpec().Action != intent.Allow {
 				return false
 			}
 		case kind != intent.KindClient:
@@ -205,7 +205,7 @@ func warnOfAmendedRollouts(_ context.Context, w *write) (out []string, _ error) 
 		if c.Path.Kind() != intent.KindRollout || slices.Contains(w.command.Supersedes, c.Path) {
 			continue
 		}
-		if was, is := c.Old.Spec.(*intent.RolloutSpec).Progress, c.New.Spec.(*intent.RolloutSpec).Progress; was.Phase != waves.RollingBack && is.Phase == waves.RollingBack {
+		if was, is := c.Old.RolloutSpec().Progress, c.New.RolloutSpec().Progress; was.Phase != waves.RollingBack && is.Phase == waves.RollingBack {
 			out = append(out, "rollout "+c.Path.Name()+" is rolled back: "+is.Reason)
 		}
 		var o rules.Overlap
@@ -230,5 +230,5 @@ func warnOfAmendedRollouts(_ context.Context, w *write) (out []string, _ error) 
 }
 
 func isSuperseded(c state.Change) bool {
-	return c.Path.Kind() == intent.KindRollout && c.New.Spec.(*intent.RolloutSpec).Progress.Phase == waves.Superseded
+	return c.Path.Kind() == intent.KindRollout && c.New.RolloutSpec().Progress.Phase == waves.Superseded
 }

@@ -103,7 +103,7 @@ func (c *CACache) CA(st *state.State) (*CA, error) {
 	if last := c.last.Load(); last != nil && last.stored == stored {
 		return last.ca, nil
 	}
-	ca, err := ParseCA(stored.Spec.(*intent.AgentCASpec))
+	ca, err := ParseCA(stored.AgentCASpec())
 	if err == nil {
 		c.last.Store(&parsedCA{stored, ca})
 	}

@@ -199,7 +199,7 @@ var serviceFields = []optionalField[*intent.ServiceSpec]{
 	{"openPorts", 15, func(_ *FleetBuilder, s *intent.ServiceSpec) { s.OpenPorts = []int{90, 9090} }},
 	{"globalName", 20, func(b *FleetBuilder, s *intent.ServiceSpec) { s.GlobalName = s.ServiceName + ".example" }},
 	{"own name", 10, func(b *FleetBuilder, s *intent.ServiceSpec) {
-		s.GlobalName = s.ServiceName + "." + b.in.Spec.(*intent.GroupSpec).Namespace + ".svc.cluster.local"
+		s.GlobalName = s.ServiceName + "." + b.in.GroupSpec().Namespace + ".svc.cluster.local"
 	}},
 	{"shared service name", 20, func(b *FleetBuilder, s *intent.ServiceSpec) {
 		s.GlobalName, s.ServiceName = s.ServiceName+".shared.example", "shared"

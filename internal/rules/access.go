@@ -24,12 +24,12 @@ func (tx *txn) writeLimits(ops []intent.Op) (written []intent.Path) {
 	}
 	for _, c := range tx.Changes() {
 		if client := tx.clientWithoutLimit(c); client != nil {
-			spec := *client.Spec.(*intent.ClientSpec)
+			spec := *client.ClientSpec()
 			spec.Access = intent.AccessListed
 			write(client, &spec)
 		}
 		for _, service := range tx.servicesWithoutLimit(c) {
-			spec, external := *service.Spec.(*intent.ServiceSpec), intent.External{}
+			spec, external := *service.ServiceSpec(), intent.External{}
 			if spec.External != nil {
 				external = *spec.External
 			}
@@ -43,11 +43,11 @@ func (tx *txn) writeLimits(ops []intent.Op) (written []intent.Path) {
 // clientWithoutLimit returns the client whose last ALLOW access point a change has removed, if the
 // client does not state its access. Otherwise it returns nil.
 func (tx *txn) clientWithoutLimit(c state.Change) *intent.Object {
-	if c.Old == nil || c.Path.Kind() != intent.KindAccessPoint || c.Old.Spec.(*intent.AccessPointSpec).Action != intent.Allow {
+	if c.Old == nil || c.Path.Kind() != intent.KindAccessPoint || c.Old.AccessPointSpec().Action != intent.Allow {
 		return nil
 	}
 	client := tx.next.Get(c.Path.Parent())
-	if client == nil || client.Spec.(*intent.ClientSpec).Access != "" || tx.next.HasAllowAccessPoint(client.Path) {
+	if client == nil || client.ClientSpec().Access != "" || tx.next.HasAllowAccessPoint(client.Path) {
 		return nil
 	}
 	return client
@@ -63,7 +63,7 @@ func (tx *txn) servicesWithoutLimit(c state.Change) []*intent.Object {
 		return nil
 	}
 	was, is := tx.base.Get(c.Path.Service()), tx.next.Get(c.Path.Service())
-	isExposed := func(o *intent.Object) bool { return o.Spec.(*intent.ServiceSpec).ExternalSupport }
+	isExposed := func(o *intent.Object) bool { return o.ServiceSpec().ExternalSupport }
 	if !tx.base.ListsAddresses(was) || !slices.ContainsFunc(tx.base.IntentsOfService(was), isExposed) {
 		return nil
 	}

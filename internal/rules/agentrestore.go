@@ -25,7 +25,7 @@ func (tx *txn) mergeAgents(backup *state.State, o, own *intent.Object) *intent.O
 		agent := *spec
 		agent.JoinTokens = nil // they may have been used since
 		if own != nil {
-			merged, agent = *own, *own.Spec.(*intent.AgentSpec)
+			merged, agent = *own, *own.AgentSpec()
 		}
 		if spec.CertificatesValidFrom.After(agent.CertificatesValidFrom) {
 			agent.CertificatesValidFrom = spec.CertificatesValidFrom
@@ -34,7 +34,7 @@ func (tx *txn) mergeAgents(backup *state.State, o, own *intent.Object) *intent.O
 	case *intent.AgentCASpec:
 		if own != nil {
 			merged = *own
-			merged.Spec = mergeCAs(own.Spec.(*intent.AgentCASpec), spec, tx.next.RetiredCAs())
+			merged.Spec = mergeCAs(own.AgentCASpec(), spec, tx.next.RetiredCAs())
 		}
 	default:
 		return o
@@ -94,10 +94,10 @@ func (tx *txn) retireCAs(old, next *intent.Object) {
 		return
 	}
 	var removed []string
-	for _, c := range splitCertificates(old.Spec.(*intent.AgentCASpec)) {
+	for _, c := range splitCertificates(old.AgentCASpec()) {
 		removed = append(removed, c.hash)
 	}
-	current := splitCertificates(next.Spec.(*intent.AgentCASpec))
+	current := splitCertificates(next.AgentCASpec())
 	tx.SetRetiredCAs(slices.DeleteFunc(mergeRetired(removed, tx.next.RetiredCAs()), func(hash string) bool {
 		return slices.ContainsFunc(current, func(c certificate) bool { return c.hash == hash })
 	}))
@@ -133,6 +133,6 @@ func splitCertificates(spec *intent.AgentCASpec) (all []certificate) {
 // it still lists.
 func keepCAKeys(o, old *intent.Object) {
 	if spec, ok := o.Spec.(*intent.AgentCASpec); ok && old != nil {
-		o.Spec = spec.WithKeysOf(old.Spec.(*intent.AgentCASpec))
+		o.Spec = spec.WithKeysOf(old.AgentCASpec())
 	}
 }

@@ -53,7 +53,7 @@ func TestRestoreCAs(t *testing.T) {
 			}
 			return restore(t, s) // through its records
 		}
-		spec := mustRestore(t, build("store", test.store), build("backup", test.backup)).Get(intent.AgentCAPath).Spec.(*intent.AgentCASpec)
+		spec := mustRestore(t, build("store", test.store), build("backup", test.backup)).Get(intent.AgentCAPath).AgentCASpec()
 		if got := fmt.Sprintf("certificates %s, keys %s", lettersOf(spec.Certificate), lettersOf(spec.PrivateKey)); got != test.want {
 			t.Errorf("%s: %s, want %s", name, got, test.want)
 		}

@@ -336,7 +336,7 @@ func (s *scenario) ask(word, rest string) string {
 		}
 	case "OWNERS":
 		for result := range s.state.GeneratorResults(lengthen(rest)) {
-			for _, o := range result.Spec.(*intent.GeneratorResultSpec).Objects {
+			for _, o := range result.GeneratorResultSpec().Objects {
 				fmt.Fprintf(&b, "\t%s: %s of %s\n", result.Path.Parent().Name(), o.Resource.Kind, cmp.Or(s.state.OwnerOf(result, &o.Resource), "its own"))
 			}
 		}
@@ -381,5 +381,5 @@ func versionOf(o *intent.Object) string {
 	if o == nil {
 		return "nothing"
 	}
-	return "r" + o.Metadata.ResourceVersion + " " + o.Spec.(*intent.ClusterSpec).Network
+	return "r" + o.Metadata.ResourceVersion + " " + o.ClusterSpec().Network
 }

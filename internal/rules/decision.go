@@ -181,7 +181,7 @@ func (tx *txn) applyTransaction(c Command, r *Result) ([]Overlap, error) {
 	overlaps = slices.DeleteFunc(overlaps, func(o Overlap) bool { return slices.Contains(c.Supersedes, o.Rollout.Path) })
 	for _, p := range c.Supersedes {
 		event := waves.Event{Action: waves.Supersede, By: c.By, Reason: "a newer change has replaced it"}
-		if err := tx.moveRollout(p, *tx.base.Get(p).Spec.(*intent.RolloutSpec), event); err != nil {
+		if err := tx.moveRollout(p, *tx.base.Get(p).RolloutSpec(), event); err != nil {
 			return nil, err
 		}
 	}

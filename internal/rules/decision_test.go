@@ -116,7 +116,7 @@ func TestRevisionsOfCommit(t *testing.T) {
 	_, put := commit(transaction(serviceOp("x")))
 	_, acquired := commit(Command{Kind: Acquire, Lease: &intent.Lease{Name: "lock", Holder: "ann", Duration: "1m"}})
 	s, started := commit(Command{Kind: Transact, ID: "key", Ops: []intent.Op{serviceOp("x")}, Rollout: &RolloutPlan{Steps: []waves.Step{{Clusters: []string{"acme/a"}}}}})
-	progress := s.Get(started.Rollout).Spec.(*intent.RolloutSpec).Progress
+	progress := s.Get(started.Rollout).RolloutSpec().Progress
 	receipt, _ := s.Receipt("", "key")
 
 	got := fmt.Sprintf("object %d, token %d, receipt %d, rollout %s with step %d and event %d",

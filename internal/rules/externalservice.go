@@ -22,7 +22,7 @@ func (tx *txn) checkExternalServiceOrResource(o *intent.Object) error {
 // if they are alike, and of several DestinationRules it uses the policy of one.
 // So external services of one host may differ only in their apps, ports and credentials.
 func (tx *txn) checkExternalService(o *intent.Object) error {
-	spec := o.Spec.(*intent.ExternalServiceSpec)
+	spec := o.ExternalServiceSpec()
 	var v field.Violations
 	at := v.In("spec").In("externalServiceName")
 	host := spec.ExternalServiceName

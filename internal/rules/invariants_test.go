@@ -112,7 +112,7 @@ func checkInvariants(t testingT, s *state.State) {
 			}
 			if ap, ok := o.Spec.(*intent.AccessPointSpec); ok {
 				for _, u := range ap.Users {
-					if !acceptsIssuer(s.Get(o.Path.Service()).Spec.(*intent.ServiceSpec), u.Issuer) {
+					if !acceptsIssuer(s.Get(o.Path.Service()).ServiceSpec(), u.Issuer) {
 						t.Fatalf("%s names users of %q, whose tokens its service does not accept", o.Path, u.Issuer)
 					}
 				}
@@ -160,11 +160,11 @@ func checkRuleInvariants(t testingT, s *state.State, p intent.Path, r *intent.Ro
 			t.Fatalf("%s names %s, which does not exist", p, name)
 		}
 	}
-	if in := s.Get(p.Service()).Spec.(*intent.ServiceSpec); !in.IsHTTP() && len(r.Match)+len(names) > 0 {
+	if in := s.Get(p.Service()).ServiceSpec(); !in.IsHTTP() && len(r.Match)+len(names) > 0 {
 		t.Fatalf("%s matches calls of a service that speaks %s", p, in.Protocol)
 	}
 	for other := range s.RulesOfService(s.Get(p.Service())) {
-		theirs := other.Spec.(*intent.RoutingRuleSpec)
+		theirs := other.RoutingRuleSpec()
 		if other.Path != p && theirs.Priority == r.Priority && len(theirs.Match)+len(r.Match) == 0 {
 			t.Fatalf("%s and %s match every call with one priority", p, other.Path)
 		}
@@ -177,7 +177,7 @@ func checkExternals(t testingT, s *state.State) {
 	t.Helper()
 	claims := map[string]intent.Path{}
 	for in := range s.List(intent.KindService, "") {
-		exposures, _ := in.Spec.(*intent.ServiceSpec).Exposures()
+		exposures, _ := in.ServiceSpec().Exposures()
 		for _, c := range s.ServerClusters(in) {
 			if s.IsLeftOut(in, state.ExposurePart, c) {
 				continue
@@ -185,7 +185,7 @@ func checkExternals(t testingT, s *state.State) {
 			for _, e := range exposures {
 				claim := fmt.Sprint(c, e.IngressPort, s.ExternalHost(in))
 				if e.Port.Protocol.IsHTTP() {
-					claim += in.Spec.(*intent.ServiceSpec).PathPrefix()
+					claim += in.ServiceSpec().PathPrefix()
 				}
 				if e.IngressPort == intent.IngressServicePort {
 					claim = fmt.Sprint(c, e.Port.Port)
@@ -194,7 +194,7 @@ func checkExternals(t testingT, s *state.State) {
 					t.Fatalf("%s and %s both use %s", other, in.Path, claim)
 				}
 				claims[claim] = in.Path
-				for _, g := range s.Get(c).Spec.(*intent.ClusterSpec).GatewaysOf(intent.Ingress) {
+				for _, g := range s.Get(c).ClusterSpec().GatewaysOf(intent.Ingress) {
 					if e.IngressPort == intent.IngressServicePort && (e.Port.Port == g.Ports.HTTP || e.Port.Port == g.Ports.HTTPS) {
 						t.Fatalf("%s uses the own port of gateway %s, %d, on %s", in.Path, g.Name, e.Port.Port, c)
 					}

@@ -19,7 +19,7 @@ func (tx *txn) checkUsers(o *intent.Object, spec *intent.AccessPointSpec) error 
 	service := tx.next.Get(o.Path.Service())
 	var v field.Violations
 	for i, u := range spec.Users {
-		if !acceptsIssuer(service.Spec.(*intent.ServiceSpec), u.Issuer) {
+		if !acceptsIssuer(service.ServiceSpec(), u.Issuer) {
 			v.In("spec").In("users").At(i).In("issuer").Add("%q is not an issuer in the jwt of %s: add it there first", field.Clip(u.Issuer), service.Path)
 		}
 	}
@@ -31,7 +31,7 @@ func (tx *txn) checkUsers(o *intent.Object, spec *intent.AccessPointSpec) error 
 func (tx *txn) checkIssuers(o *intent.Object, spec *intent.ServiceSpec) error {
 	var v field.Violations
 	for ap := range tx.next.List(intent.KindAccessPoint, o.Path) {
-		for _, u := range ap.Spec.(*intent.AccessPointSpec).Users {
+		for _, u := range ap.AccessPointSpec().Users {
 			if !acceptsIssuer(spec, u.Issuer) {
 				v.In("spec").In("jwt").Add("access point %s names users of issuer %q: keep the issuer, or take them out there first", ap.Path, field.Clip(u.Issuer))
 			}

@@ -12,7 +12,7 @@ import (
 // clusters, and that it takes neither the global host of a service nor the
 // place of a generated Sidecar.
 func (tx *txn) checkResource(o *intent.Object) error {
-	spec := o.Spec.(*intent.IstioResourceSpec)
+	spec := o.IstioResourceSpec()
 	var v field.Violations
 	tx.checkAddresses(state.EntryAddresses(&spec.Resource), v.In("spec").In("resource").In("spec").In("addresses"))
 	for i, h := range state.EntryHosts(&spec.Resource) {

@@ -19,7 +19,7 @@ func (tx *txn) takeNamespace(o *intent.Object) (*intent.Object, error) {
 		return nil, conflictError(&v, "the group has no namespace: create its logical cloud first, or give spec.namespace")
 	}
 	next, taken := *o, *spec
-	taken.Namespace = cloud.Spec.(*intent.LogicalCloudSpec).Namespace
+	taken.Namespace = cloud.LogicalCloudSpec().Namespace
 	next.Spec = &taken
 	return &next, nil
 }
@@ -30,7 +30,7 @@ func (tx *txn) checkLogicalCloud(group *intent.Object, v *field.Violations) {
 	if cloud == nil {
 		return
 	}
-	if namespace := cloud.Spec.(*intent.LogicalCloudSpec).Namespace; namespace != group.Spec.(*intent.GroupSpec).Namespace {
+	if namespace := cloud.LogicalCloudSpec().Namespace; namespace != group.GroupSpec().Namespace {
 		v.In("spec").In("namespace").Add("the group's logical cloud, %s, has the namespace %s: give the same, or leave it out", cloud.Path, namespace)
 	}
 }

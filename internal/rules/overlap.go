@@ -35,7 +35,7 @@ func Overlaps(s *state.State, ops []intent.Op) (out []Overlap) {
 }
 
 func overlapWith(s *state.State, rollout *intent.Object, ops []intent.Op) Overlap {
-	out, r := Overlap{Rollout: rollout}, rollout.Spec.(*intent.RolloutSpec)
+	out, r := Overlap{Rollout: rollout}, rollout.RolloutSpec()
 	byPath := map[intent.Path][]int{}
 	for i, op := range ops {
 		if r.Writes(op.Path) || slices.ContainsFunc(r.Ops, func(own intent.Op) bool { return covers(op, own.Path) }) {
@@ -114,7 +114,7 @@ func (o Overlap) Conflict() error {
 // amendRollout takes the objects out of a rollout that a command has overridden or withdrawn. The
 // rest goes on: a folder may arrive in several commands, and the later ones still repeat that rest.
 func (tx *txn) amendRollout(c Command, o Overlap) error {
-	p, r := o.Rollout.Path, *o.Rollout.Spec.(*intent.RolloutSpec)
+	p, r := o.Rollout.Path, *o.Rollout.RolloutSpec()
 	if c.Rollout != nil && o.Conflict() != nil {
 		return o.Conflict()
 	}
@@ -184,7 +184,7 @@ func (tx *txn) amendRollouts(c Command, overlaps []Overlap) error {
 			continue
 		}
 		// The content would be lost, or all clusters would have to get it at once.
-		progress := tx.next.Get(o.Rollout.Path).Spec.(*intent.RolloutSpec).Progress
+		progress := tx.next.Get(o.Rollout.Path).RolloutSpec().Progress
 		if progress.Phase.IsFinal() && slices.ContainsFunc(o.Repeated, func(i int) bool { return !hasContent(tx.Snapshot(), c.Ops[i]) }) {
 			return intent.Errorf(intent.Conflict, "the write repeats a part of rollout %s, and would end it (%s): abort the rollout first", o.Rollout.Path.Name(), progress.Reason)
 		}
@@ -195,7 +195,7 @@ func (tx *txn) amendRollouts(c Command, overlaps []Overlap) error {
 // rolloutThatCreates returns the active rollout that alone has an object, or nil.
 func rolloutThatCreates(s *state.State, p intent.Path) *intent.Object {
 	for _, o := range s.RolloutsAt(p) {
-		if s.Get(p) == nil && slices.ContainsFunc(o.Spec.(*intent.RolloutSpec).Ops, func(op intent.Op) bool { return op.Path == p && op.Object != nil }) {
+		if s.Get(p) == nil && slices.ContainsFunc(o.RolloutSpec().Ops, func(op intent.Op) bool { return op.Path == p && op.Object != nil }) {
 			return o
 		}
 	}

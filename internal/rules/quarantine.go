@@ -49,14 +49,14 @@ func (tx *txn) checkQuarantineHolds(op intent.Op, old *intent.Object) error {
 	const reason = "the cluster is quarantined, and its record keeps the trust domain %s out of patterns: run `meshwright cluster release %s` before you %s"
 	if op.Method == intent.Delete {
 		if old.IsQuarantined() {
-			return intent.Errorf(intent.Conflict, reason, old.Spec.(*intent.ClusterSpec).TrustDomain, op.Path.ClusterName(), "delete it")
+			return intent.Errorf(intent.Conflict, reason, old.ClusterSpec().TrustDomain, op.Path.ClusterName(), "delete it")
 		}
 		return nil
 	}
 	switch spec := op.Object.Spec.(type) {
 	case *intent.ClusterSpec:
-		if old.IsQuarantined() && spec.TrustDomain != old.Spec.(*intent.ClusterSpec).TrustDomain {
-			return intent.Errorf(intent.Conflict, reason, old.Spec.(*intent.ClusterSpec).TrustDomain, op.Path.ClusterName(), "change that")
+		if old.IsQuarantined() && spec.TrustDomain != old.ClusterSpec().TrustDomain {
+			return intent.Errorf(intent.Conflict, reason, old.ClusterSpec().TrustDomain, op.Path.ClusterName(), "change that")
 		}
 	case *intent.AgentSpec:
 		if len(spec.JoinTokens) > 0 {

@@ -56,7 +56,7 @@ func TestSetQueries(t *testing.T) {
 	paths := func(list []intent.Path) string { return short(slices.Values(list), self) }
 	get := func(shortPath string) *intent.Object { return s.Get(lengthen(shortPath)) }
 	cart := get("G/web/T/t/I/cart")
-	cartSpec := cart.Spec.(*intent.ServiceSpec)
+	cartSpec := cart.ServiceSpec()
 	for question, answer := range map[string][2]string{
 		"all clusters":             {short(s.List(intent.KindCluster, ""), object), "C/acme/a C/acme/b C/acme/c C/acme/d"},
 		"a collection":             {short(s.List(intent.KindService, "G/web/T/t"), object), ""},
@@ -84,7 +84,7 @@ func TestSetQueries(t *testing.T) {
 			t.Errorf("%s (-want +got):\n%s", question, diff)
 		}
 	}
-	if !cartSpec.IsHTTP() || get("G/web/T/t/I/cart-2").Spec.(*intent.ServiceSpec).IsHTTP() {
+	if !cartSpec.IsHTTP() || get("G/web/T/t/I/cart-2").ServiceSpec().IsHTTP() {
 		t.Error("IsHTTP is wrong")
 	}
 	for range s.Children(lengthen("G/web")) {

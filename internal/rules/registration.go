@@ -82,7 +82,7 @@ func checkRegistration(s *state.State, c Command) error {
 func splitRegistration(s *state.State, c Command) (*intent.Object, map[string]string) {
 	cluster, claimed := c.Ops[0].Path, c.Ops[0].Object
 	old := s.RecordOrDefault(cluster)
-	record, registration := old.Spec.(*intent.ClusterSpec), claimed.Spec.(*intent.ClusterSpec)
+	record, registration := old.ClusterSpec(), claimed.ClusterSpec()
 	isRollingOut := len(s.RolloutsAt(cluster)) > 0
 	var allowed []string
 	ignored := map[string]string{}

@@ -44,10 +44,10 @@ func (tx *txn) retainRoutes(c Command) {
 func (tx *txn) routesRemovedByRollout(c state.Change) (out []*intent.DrainingRouteSpec) {
 	var was, is intent.RolloutSpec
 	if c.Old != nil {
-		was = *c.Old.Spec.(*intent.RolloutSpec)
+		was = *c.Old.RolloutSpec()
 	}
 	if c.New != nil {
-		is = *c.New.Spec.(*intent.RolloutSpec)
+		is = *c.New.RolloutSpec()
 	}
 	switch phase := is.Progress.Phase; {
 	case !state.IsActiveRollout(c.Old):
@@ -113,7 +113,7 @@ func servicesThatMayLoseRoutes(old *state.State, changes []state.Change) (servic
 		case kind == intent.KindService, kind == intent.KindRoutingRule:
 			services[c.Path.Service()] = true
 		case c.New == nil:
-		case kind == intent.KindGroup && !samePlacement(c.Old.Spec.(*intent.GroupSpec), c.New.Spec.(*intent.GroupSpec)):
+		case kind == intent.KindGroup && !samePlacement(c.Old.GroupSpec(), c.New.GroupSpec()):
 			addGroup(c.Path)
 		case kind == intent.KindCluster && !maps.Equal(c.Old.Metadata.Labels, c.New.Metadata.Labels):
 			relabeled = append(relabeled, c.Path)
@@ -156,7 +156,7 @@ func addRemovedServers(r *intent.DrainingRouteSpec, old, next *state.State, rela
 	if len(r.Callers) > 0 {
 		all := old.SelectClusters(was)
 		for p := range old.Lookup(state.ByRetainedPods, r.Pods.Key()) { // the callers may lack earlier moves, too
-			all = state.UniteClusters(all, old.FormerServers(old.Get(p).Spec.(*intent.DrainingRouteSpec)))
+			all = state.UniteClusters(all, old.FormerServers(old.Get(p).DrainingRouteSpec()))
 		}
 		if len(all) > 0 && max(len(all), len(r.Callers)) <= maxRetainedClusters {
 			r.Servers = slices.Clone(all)
@@ -198,7 +198,7 @@ func subsetsOf(s *state.State, service *intent.Object) []intent.Subset {
 	hasWeights := spec.HasLocality() && spec.TrafficPolicy.Locality.Mode == "weighted"
 	out := (&intent.RoutingRuleSpec{}).Subsets(hasWeights)
 	for rule := range s.RulesOfService(service) {
-		out = append(out, rule.Spec.(*intent.RoutingRuleSpec).Subsets(hasWeights)...)
+		out = append(out, rule.RoutingRuleSpec().Subsets(hasWeights)...)
 	}
 	return out
 }

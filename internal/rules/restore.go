@@ -51,7 +51,7 @@ func (tx *txn) restore(c Command) error {
 		return err
 	}
 	for o := range tx.next.List(intent.KindCluster, "") { // only this read detects a cluster that is registered meanwhile
-		if err := tx.checkAuthorities(o, o.Spec.(*intent.ClusterSpec)); err != nil {
+		if err := tx.checkAuthorities(o, o.ClusterSpec()); err != nil {
 			return err
 		}
 	}
@@ -120,8 +120,8 @@ func (r restorer) putObject(saved, own *intent.Object) {
 		o.Metadata.QuarantinedAt = own.Metadata.QuarantinedAt
 	}
 	if own.IsQuarantined() { // its record keeps the trust domain out of patterns
-		spec := *o.Spec.(*intent.ClusterSpec)
-		spec.TrustDomain = own.Spec.(*intent.ClusterSpec).TrustDomain
+		spec := *o.ClusterSpec()
+		spec.TrustDomain = own.ClusterSpec().TrustDomain
 		o.Spec = &spec
 	}
 	if host := r.backup.HostWithVIP(saved); host != "" && r.isInPlace {
@@ -154,7 +154,7 @@ func (r restorer) hasSameState(own, saved *intent.Object) bool {
 // backup may assign these names to other clusters.
 func (r restorer) releaseAuthorities() {
 	for own := range r.base.List(intent.KindCluster, "") {
-		spec := *own.Spec.(*intent.ClusterSpec)
+		spec := *own.ClusterSpec()
 		if own.IsQuarantined() && r.backup.Get(own.Path) == nil {
 			spec.Authorities = nil
 			r.put(intent.Op{Path: own.Path, Object: &intent.Object{Metadata: own.Metadata, Spec: &spec}}, own)
@@ -178,7 +178,7 @@ func (r restorer) pauseRollouts() {
 		if o == r.base.Get(o.Path) {
 			continue
 		}
-		spec := *o.Spec.(*intent.RolloutSpec)
+		spec := *o.RolloutSpec()
 		pause := waves.Event{Action: waves.Pause, Revision: uint64(r.revision), At: r.at, Reason: "it was restored from a backup"}
 		spec.Progress, _ = spec.Progress.After(pause, &spec.Strategy) // a rollout that is paused or rolling back stays so
 		spec.Progress.Steps = slices.Clone(spec.Progress.Steps)
@@ -196,7 +196,7 @@ func (r restorer) endNewerRollouts(c Command) error {
 			continue
 		}
 		event := waves.Event{Action: waves.Supersede, By: c.By, Reason: "an earlier backup was restored"}
-		if err := r.moveRollout(o.Path, *o.Spec.(*intent.RolloutSpec), event); err != nil {
+		if err := r.moveRollout(o.Path, *o.RolloutSpec(), event); err != nil {
 			return err
 		}
 	}

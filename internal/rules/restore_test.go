@@ -29,12 +29,12 @@ func TestRestoreIntoNewStore(t *testing.T) {
 	}
 	var networks []string
 	for e, after := range s.HistoryOf(p) {
-		networks = append(networks, e.By+" "+after.Spec.(*intent.ClusterSpec).Network)
+		networks = append(networks, e.By+" "+after.ClusterSpec().Network)
 	}
 	if len(networks) != 2 || networks[0] != "ann n2" || networks[1] != "ann n1" {
 		t.Errorf("history %v", networks)
 	}
-	if was := s.Version(p, "1"); was == nil || was.Spec.(*intent.ClusterSpec).Network != "n1" {
+	if was := s.Version(p, "1"); was == nil || was.ClusterSpec().Network != "n1" {
 		t.Errorf("version 1 is %v", was)
 	}
 }

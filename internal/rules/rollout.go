@@ -129,13 +129,13 @@ func canRollOut(p intent.Path, e intent.Effect) bool {
 // checkIndependent refuses a new rollout that overlaps or contradicts an active one.
 func checkIndependent(s *state.State, p intent.Path, r *intent.RolloutSpec) error {
 	refuse := func(o *intent.Object) error {
-		if r.Confined && !slices.ContainsFunc(o.Spec.(*intent.RolloutSpec).Projects, r.HasProject) {
+		if r.Confined && !slices.ContainsFunc(o.RolloutSpec().Projects, r.HasProject) {
 			return errTaken()
 		}
 		return intent.Errorf(intent.Conflict, "rollout %s changes the same objects or claims the same names: wait for it to end, or abort it", o.Path.Name())
 	}
 	for _, o := range s.RolloutsAt(intent.PathsOf(r.Ops)...) {
-		other := o.Spec.(*intent.RolloutSpec)
+		other := o.RolloutSpec()
 		if slices.ContainsFunc(r.Ops, func(op intent.Op) bool { return other.Writes(op.Path) }) ||
 			slices.ContainsFunc(other.Ops, func(op intent.Op) bool { return r.Writes(op.Path) }) {
 			return refuse(o)
@@ -189,11 +189,11 @@ func (tx *txn) controlRollout(c Command) error {
 	if err := checkConditions(intent.Op{IfMatch: control.IfMatch}, o); err != nil {
 		return err
 	}
-	r := o.Spec.(*intent.RolloutSpec)
+	r := o.RolloutSpec()
 	if err := tx.moveRollout(o.Path, *r, waves.Event{Action: control.Action, By: c.By, Reason: control.Reason}); err != nil {
 		return err
 	}
-	if tx.next.Get(o.Path).Spec.(*intent.RolloutSpec).Progress.Phase == waves.Succeeded {
+	if tx.next.Get(o.Path).RolloutSpec().Progress.Phase == waves.Succeeded {
 		return tx.completeRollout(r)
 	}
 	return nil
@@ -254,7 +254,7 @@ func (tx *txn) carryRollouts(c Command) error {
 
 	for _, o := range affected {
 		if err := tx.carryRollout(c, o, changed); err != nil {
-			if err := tx.supersede(o.Path, *o.Spec.(*intent.RolloutSpec), c, err); err != nil {
+			if err := tx.supersede(o.Path, *o.RolloutSpec(), c, err); err != nil {
 				return err
 			}
 		}
@@ -264,7 +264,7 @@ func (tx *txn) carryRollouts(c Command) error {
 
 // carryRollout updates the resolved change of a rollout, or returns why the command contradicts the rollout.
 func (tx *txn) carryRollout(c Command, o *intent.Object, changed []intent.Path) error {
-	old := o.Spec.(*intent.RolloutSpec)
+	old := o.RolloutSpec()
 	isNew := tx.base.Get(o.Path) == nil
 	if i := slices.IndexFunc(changed, old.Writes); i >= 0 && c.Kind == Transact && !isNew { // as a side effect of an operation
 		return fmt.Errorf("both write the %s %s", changed[i].Kind().Noun(), changed[i])

@@ -69,7 +69,7 @@ func TestRolloutDependsOnSelectedClusters(t *testing.T) {
 	for i, want := range []waves.Phase{waves.Progressing, waves.Superseded} { // only a cluster with both labels has the service twice
 		labels := map[string]string{"first": "yes", "second": []string{"no", "yes"}[i]}
 		s = mustApply(t, s, transaction(putOp(intent.ClusterPath("acme", fmt.Sprint("new-", i)), &intent.ClusterSpec{}, labels)))
-		if got := s.Get(rollout).Spec.(*intent.RolloutSpec).Progress.Phase; got != want {
+		if got := s.Get(rollout).RolloutSpec().Progress.Phase; got != want {
 			t.Errorf("after a cluster with the labels %v the rollout is %s, want %s", labels, got, want)
 		}
 	}
@@ -79,7 +79,7 @@ func TestRolloutDependsOnSelectedClusters(t *testing.T) {
 func checkResolved(t testingT, s *state.State) {
 	t.Helper()
 	for _, o := range s.ActiveRollouts() {
-		stored := o.Spec.(*intent.RolloutSpec)
+		stored := o.RolloutSpec()
 		fresh, err := resolveRollout(s, o.Path, *stored)
 		if err != nil {
 			t.Fatalf("%s is active but invalid: %v", o.Path, err)

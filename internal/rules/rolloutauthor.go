@@ -35,7 +35,7 @@ func setAuthor(s *state.State, r *intent.RolloutSpec, c Command) {
 // abortUnauthorizedRollouts rolls back the rollouts whose authors have lost a role.
 func (tx *txn) abortUnauthorizedRollouts(by string) error {
 	for _, o := range tx.next.ActiveRollouts() {
-		r := o.Spec.(*intent.RolloutSpec)
+		r := o.RolloutSpec()
 		if reason := tx.lostRole(r); reason != "" && r.Progress.Phase != waves.RollingBack {
 			if err := tx.moveRollout(o.Path, *r, waves.Event{Action: waves.Abort, By: by, Reason: reason}); err != nil {
 				return err

@@ -18,7 +18,7 @@ func (tx *txn) checkRule(o *intent.Object) error {
 	if err := tx.checkRuleProtocol(o); err != nil {
 		return err
 	}
-	spec := o.Spec.(*intent.RoutingRuleSpec)
+	spec := o.RoutingRuleSpec()
 	var v field.Violations
 	at := v.In("spec")
 	for i, m := range spec.Match {
@@ -47,9 +47,9 @@ func (tx *txn) checkMirror(v *field.Violations, other intent.Path) {
 	switch in := tx.next.Get(other); {
 	case in == nil:
 		v.Add("the inbound intent %s does not exist: create it first", other)
-	case !in.Spec.(*intent.ServiceSpec).IsHTTP():
+	case !in.ServiceSpec().IsHTTP():
 		v.Add("%s has no HTTP port, and only HTTP calls are mirrored", other)
-	case !in.Spec.(*intent.ServiceSpec).IsInMesh():
+	case !in.ServiceSpec().IsInMesh():
 		v.Add("%s has no mesh (serviceMesh none), so no proxy leads calls to it", other)
 	}
 }
@@ -58,10 +58,10 @@ func (tx *txn) checkMirror(v *field.Violations, other intent.Path) {
 // proxies can't read the protocol, they can only split the connections.
 func (tx *txn) checkRuleProtocol(o *intent.Object) error {
 	in := tx.next.Get(o.Path.Service())
-	service := in.Spec.(*intent.ServiceSpec)
+	service := in.ServiceSpec()
 	var v field.Violations
 	at := v.In("spec")
-	if other := tx.next.Get(o.Spec.(*intent.RoutingRuleSpec).MirrorTarget(o.Path)); other != nil && intent.IsSameService(in, other) {
+	if other := tx.next.Get(o.RoutingRuleSpec().MirrorTarget(o.Path)); other != nil && intent.IsSameService(in, other) {
 		at.In("mirror").In("inbound").Add("%s is the service itself: name a version of it with mirror.version", other.Path.Name())
 	}
 	if service.ServiceMesh == "none" {
@@ -81,9 +81,9 @@ func (tx *txn) checkRuleProtocol(o *intent.Object) error {
 // checkOverlap refuses two rules of one service that match the same calls with
 // the same priority, because their order would be undefined.
 func (tx *txn) checkOverlap(o *intent.Object) error {
-	spec, keys := o.Spec.(*intent.RoutingRuleSpec), tx.matchKeys(o)
+	spec, keys := o.RoutingRuleSpec(), tx.matchKeys(o)
 	for other := range tx.next.RulesOfService(tx.next.Get(o.Path.Service())) {
-		theirs := other.Spec.(*intent.RoutingRuleSpec)
+		theirs := other.RoutingRuleSpec()
 		if other.Path == o.Path || theirs.Priority != spec.Priority || !slices.Equal(keys, tx.matchKeys(other)) {
 			continue
 		}
@@ -104,7 +104,7 @@ func (tx *txn) matchKeys(rule *intent.Object) []string {
 	if keys, isKnown := tx.knownMatchKeys[rule]; isKnown {
 		return keys
 	}
-	match := rule.Spec.(*intent.RoutingRuleSpec).Match
+	match := rule.RoutingRuleSpec().Match
 	keys := make([]string, len(match))
 	for i, m := range match {
 		m.Methods = slices.Compact(slices.Sorted(slices.Values(m.Methods)))
@@ -145,10 +145,10 @@ func (tx *txn) checkRoutingRules(in *intent.Object) error {
 		}
 	}
 	for rule := range tx.next.MirroredBy(in.Path) {
-		if !in.Spec.(*intent.ServiceSpec).IsHTTP() {
+		if !in.ServiceSpec().IsHTTP() {
 			return intent.Errorf(intent.Conflict, "the routing rule %s mirrors calls to it, so it needs an HTTP port", rule)
 		}
-		if !in.Spec.(*intent.ServiceSpec).IsInMesh() {
+		if !in.ServiceSpec().IsInMesh() {
 			return intent.Errorf(intent.Conflict, "the routing rule %s mirrors calls to it, so it needs serviceMesh istio", rule)
 		}
 	}
@@ -165,7 +165,7 @@ func (tx *txn) checkRouteReferences(gone intent.Path) error {
 		}
 	case intent.KindClient:
 		for rule := range tx.next.RoutingRules(gone.Service()) {
-			for _, m := range rule.Spec.(*intent.RoutingRuleSpec).Match {
+			for _, m := range rule.RoutingRuleSpec().Match {
 				if slices.Contains(m.Clients, gone.Name()) {
 					return intent.Errorf(intent.Conflict, "the routing rule %s matches calls of this client: take it out there first", rule.Path)
 				}

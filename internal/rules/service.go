@@ -35,7 +35,7 @@ func (tx *txn) checkService(in *intent.Object) error {
 	if err := tx.checkServiceSize(in); err != nil {
 		return err
 	}
-	spec := in.Spec.(*intent.ServiceSpec)
+	spec := in.ServiceSpec()
 	host := tx.next.Host(in)
 	var v field.Violations
 	name := "globalName"
@@ -90,18 +90,18 @@ func (tx *txn) checkServiceSize(in *intent.Object) error {
 	var clients, routes int
 	ports := map[int]bool{}
 	for _, service := range tx.next.IntentsOfService(in) {
-		for _, port := range service.Spec.(*intent.ServiceSpec).AllPorts() {
+		for _, port := range service.ServiceSpec().AllPorts() {
 			ports[port.Port] = true
 		}
 		for client := range tx.next.List(intent.KindClient, service.Path) {
-			clients += max(1, len(client.Spec.(*intent.ClientSpec).Namespaces))
+			clients += max(1, len(client.ClientSpec().Namespaces))
 		}
 		for rule := range tx.next.RoutingRules(service.Path) {
 			text, err := json.Marshal(rule.Spec)
 			if err != nil {
 				return err
 			}
-			routes += max(1, len(rule.Spec.(*intent.RoutingRuleSpec).Match), len(text)/1024)
+			routes += max(1, len(rule.RoutingRuleSpec().Match), len(text)/1024)
 		}
 	}
 
@@ -119,7 +119,7 @@ func (tx *txn) checkServiceSize(in *intent.Object) error {
 // name, which takes precedence over the Kubernetes service, so calls to that
 // service would arrive here.
 func (tx *txn) checkKubernetesName(in *intent.Object, v *field.Violations) {
-	spec, namespace := in.Spec.(*intent.ServiceSpec), tx.next.Namespace(in.Path)
+	spec, namespace := in.ServiceSpec(), tx.next.Namespace(in.Path)
 	words := strings.SplitN(tx.next.Host(in), ".", 4)
 	full := len(words) > 2 && words[2] == "svc"
 	if len(words) == 2 || full {

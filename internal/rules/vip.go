@@ -119,7 +119,7 @@ func (tx *txn) reservedVIP(host string) (vip intent.VIP, isReserved bool) {
 		return vip, true
 	}
 	for _, o := range tx.base.ActiveRollouts() {
-		if vip, isReserved = o.Spec.(*intent.RolloutSpec).ReservedVIPs[host]; isReserved {
+		if vip, isReserved = o.RolloutSpec().ReservedVIPs[host]; isReserved {
 			break
 		}
 	}

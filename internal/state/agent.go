@@ -11,7 +11,7 @@ import (
 // first one can join.
 func (s *State) Agent(cluster intent.Path) intent.AgentSpec {
 	if o := s.Get(intent.AgentPath(cluster)); o != nil {
-		return *o.Spec.(*intent.AgentSpec)
+		return *o.AgentSpec()
 	}
 	return intent.AgentSpec{}
 }

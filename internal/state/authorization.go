@@ -17,7 +17,7 @@ func (s *State) RoleBindings(user string, groups []string) iter.Seq[*intent.Role
 		}
 		for _, subject := range subjects {
 			for p := range s.Lookup(BySubject, subjectKey(subject)) {
-				if b := s.Get(p).Spec.(*intent.RoleBindingSpec); s.IsInForce(b) && !yield(b) {
+				if b := s.Get(p).RoleBindingSpec(); s.IsInForce(b) && !yield(b) {
 					return
 				}
 			}

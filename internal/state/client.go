@@ -11,13 +11,13 @@ import (
 // ClientClusters returns the clusters on which a client's app runs, in path
 // order.
 func (s *State) ClientClusters(client *intent.Object) []intent.Path {
-	return s.ClustersOfApp(intent.ClientGroup(client), client.Spec.(*intent.ClientSpec).App)
+	return s.ClustersOfApp(intent.ClientGroup(client), client.ClientSpec().App)
 }
 
 // ClientNamespaces returns the namespaces from which a client calls, in order:
 // those of its spec, or else the one of its app's group.
 func (s *State) ClientNamespaces(client *intent.Object) []string {
-	if named := client.Spec.(*intent.ClientSpec).Namespaces; len(named) > 0 {
+	if named := client.ClientSpec().Namespaces; len(named) > 0 {
 		return slices.Compact(slices.Sorted(slices.Values(named)))
 	}
 	if ns := s.Namespace(intent.ClientGroup(client)); ns != "" {
@@ -29,14 +29,14 @@ func (s *State) ClientNamespaces(client *intent.Object) []string {
 // IsOutsideClient reports whether a client runs outside the mesh, and so is identified by its
 // CIDRs alone: it names no namespace, and its app is placed on no cluster.
 func (s *State) IsOutsideClient(client *intent.Object) bool {
-	spec := client.Spec.(*intent.ClientSpec)
+	spec := client.ClientSpec()
 	return len(spec.Namespaces) == 0 && len(spec.CIDRs) > 0 && len(s.ClientClusters(client)) == 0
 }
 
 // ClientsWithCIDRs returns the clients of a service that have CIDRs, in path order.
 func (s *State) ClientsWithCIDRs(service intent.Path) (out []*intent.Object) {
 	for client := range s.List(intent.KindClient, service) {
-		if len(client.Spec.(*intent.ClientSpec).CIDRs) > 0 {
+		if len(client.ClientSpec().CIDRs) > 0 {
 			out = append(out, client)
 		}
 	}

@@ -11,19 +11,19 @@ import (
 // the group, or else of the cluster.
 func (s *State) DataPlane(group intent.Path, app string, cluster *intent.Object) intent.DataPlane {
 	if g := s.Get(group); g != nil {
-		spec := g.Spec.(*intent.GroupSpec)
+		spec := g.GroupSpec()
 		for i := range spec.Placements {
 			if spec.Placements[i].App == app {
 				return PlacementPlane(spec, i, cluster)
 			}
 		}
 	}
-	return cmp.Or(cluster.Spec.(*intent.ClusterSpec).DataPlane, intent.Sidecar)
+	return cmp.Or(cluster.ClusterSpec().DataPlane, intent.Sidecar)
 }
 
 // PlacementPlane is [State.DataPlane] for the app of a group's placement with an index.
 func PlacementPlane(group *intent.GroupSpec, i int, cluster *intent.Object) intent.DataPlane {
-	return cmp.Or(group.Placements[i].DataPlane, group.DataPlane, cluster.Spec.(*intent.ClusterSpec).DataPlane, intent.Sidecar)
+	return cmp.Or(group.Placements[i].DataPlane, group.DataPlane, cluster.ClusterSpec().DataPlane, intent.Sidecar)
 }
 
 // MayUseAmbient reports, in constant time, whether any cluster or group says something of data planes.

@@ -68,7 +68,7 @@ func (s *State) NameClusters(groups *[]response.ClusterGroup, clusters []intent.
 func (s *State) regionsOf(clusters, among []intent.Path) string {
 	var regions []string
 	for _, o := range s.RecordsOf(clusters) {
-		if region := o.Spec.(*intent.ClusterSpec).Region; !slices.Contains(regions, region) {
+		if region := o.ClusterSpec().Region; !slices.Contains(regions, region) {
 			if regions = append(regions, region); region == "" || len(regions) > response.MaxNamedClusters {
 				return ""
 			}
@@ -76,7 +76,7 @@ func (s *State) regionsOf(clusters, among []intent.Path) string {
 	}
 	count := 0
 	for _, o := range s.RecordsOf(among) {
-		if slices.Contains(regions, o.Spec.(*intent.ClusterSpec).Region) {
+		if slices.Contains(regions, o.ClusterSpec().Region) {
 			count++
 		}
 	}

@@ -17,14 +17,14 @@ import (
 
 // PodsOf returns the pods of a service.
 func (s *State) PodsOf(service *intent.Object) intent.AppPods {
-	spec := service.Spec.(*intent.ServiceSpec)
+	spec := service.ServiceSpec()
 	return intent.AppPods{Group: service.Path.Group(), App: spec.App, Namespace: s.Namespace(service.Path), AppLabel: spec.AppLabel}
 }
 
 // ServicesOfPods returns the services of an app that select some pods, in path order.
 func (s *State) ServicesOfPods(pods intent.AppPods) (out []*intent.Object) {
 	for o := range s.ServicesSelecting(pods.Namespace, pods.AppLabel) {
-		if o.Path.Group() == pods.Group && o.Spec.(*intent.ServiceSpec).App == pods.App {
+		if o.Path.Group() == pods.Group && o.ServiceSpec().App == pods.App {
 			out = append(out, o)
 		}
 	}
@@ -81,9 +81,9 @@ func (s *State) CanRetainHost(service *intent.Object, host string) bool {
 		return false
 	}
 	for o := range s.objectsAt(s.Lookup(ByRetainedHost, host)) {
-		r := o.Spec.(*intent.DrainingRouteSpec)
+		r := o.DrainingRouteSpec()
 		isOther := func(other intent.RetainedService) bool {
-			return other.Host == host && other.Name != service.Spec.(*intent.ServiceSpec).ServiceName
+			return other.Host == host && other.Name != service.ServiceSpec().ServiceName
 		}
 		if r.Pods != s.PodsOf(service) || slices.ContainsFunc(r.Services, isOther) {
 			return false
@@ -107,7 +107,7 @@ func (s *State) DrainingRoutesWithHostOf(o *intent.Object) (out []intent.Path) {
 func (s *State) DrainingRouteCallers(r *intent.DrainingRouteSpec) []intent.Path {
 	var lists [][]intent.Path
 	for _, svc := range s.ServicesOfPods(r.Pods) {
-		visibility, spec := s.Visibility(svc), svc.Spec.(*intent.ServiceSpec)
+		visibility, spec := s.Visibility(svc), svc.ServiceSpec()
 		if !spec.HasSidecar() {
 			continue
 		}
@@ -123,7 +123,7 @@ func (s *State) DrainingRouteCallers(r *intent.DrainingRouteSpec) []intent.Path 
 			if lists = append(lists, visibility.callersOfServers(callers, r)); hasOtherNames {
 				lists = append(lists, visibility.remoteCallers(callers))
 				for _, other := range s.DrainingRoutes(svc) { // their callers use the names, too
-					lists = append(lists, visibility.callersOfServers(callers, other.Spec.(*intent.DrainingRouteSpec)))
+					lists = append(lists, visibility.callersOfServers(callers, other.DrainingRouteSpec()))
 				}
 			}
 		}
@@ -169,7 +169,7 @@ func (r Visibility) callersOfServers(callers intent.ClusterSelector, route *inte
 
 // isRetainedOn reports whether a draining route has a cluster among the servers of the service.
 func (r Visibility) isRetainedOn(server intent.Path) bool {
-	return slices.ContainsFunc(r.state.DrainingRoutes(r.service), func(o *intent.Object) bool { return contains(o.Spec.(*intent.DrainingRouteSpec).Servers, server) })
+	return slices.ContainsFunc(r.state.DrainingRoutes(r.service), func(o *intent.Object) bool { return contains(o.DrainingRouteSpec().Servers, server) })
 }
 
 // retainedCallers returns the clusters of a client that have got an instance of their own, and may still
@@ -180,7 +180,7 @@ func (r Visibility) retainedCallers(client *intent.Object, server intent.Path) (
 		return nil
 	}
 	for _, o := range r.state.DrainingRoutes(r.service) {
-		if spec := o.Spec.(*intent.DrainingRouteSpec); contains(spec.Servers, server) {
+		if spec := o.DrainingRouteSpec(); contains(spec.Servers, server) {
 			out = UniteClusters(out, CommonClusters(spec.Callers, r.state.ClientClusters(client)))
 		}
 	}
@@ -190,7 +190,7 @@ func (r Visibility) retainedCallers(client *intent.Object, server intent.Path) (
 // DrainingRouteWait returns the revision that the callers of a draining route must confirm, and the time at which it
 // ends without them. While its rollout is active it does not end, and the time is zero.
 func (s *State) DrainingRouteWait(o *intent.Object) (since intent.Revision, until time.Time) {
-	rollout := s.Get(o.Spec.(*intent.DrainingRouteSpec).Rollout)
+	rollout := s.Get(o.DrainingRouteSpec().Rollout)
 	if IsActiveRollout(rollout) {
 		return o.Revision(), time.Time{}
 	}
@@ -200,7 +200,7 @@ func (s *State) DrainingRouteWait(o *intent.Object) (since intent.Revision, unti
 
 // Successor returns a service intent that describes the service which one of an older State did, or nil.
 func (s *State) Successor(old *State, service *intent.Object) *intent.Object {
-	for o := range s.objectsAt(s.Lookup(ByService, old.Namespace(service.Path)+"/"+service.Spec.(*intent.ServiceSpec).ServiceName)) {
+	for o := range s.objectsAt(s.Lookup(ByService, old.Namespace(service.Path)+"/"+service.ServiceSpec().ServiceName)) {
 		if intent.IsSameService(service, o) {
 			return o
 		}

@@ -18,7 +18,7 @@ import (
 // service: its external name or else its global name. It returns "" if they
 // can't call it.
 func (s *State) ExternalHost(service *intent.Object) string {
-	spec := service.Spec.(*intent.ServiceSpec)
+	spec := service.ServiceSpec()
 	switch {
 	case !spec.ExternalSupport:
 		return ""
@@ -50,9 +50,9 @@ func (s *State) ServicesOfHost(service *intent.Object) (out []*intent.Object) {
 // dividesHostWith returns a function that reports whether a service and another with the same external host
 // may each have some of its paths. Pages of one host share cookies, so another project can't have any.
 func dividesHostWith(a *intent.Object) func(b *intent.Object) bool {
-	one, project := a.Spec.(*intent.ServiceSpec).HTTPExposure(), a.Path.Project()
+	one, project := a.ServiceSpec().HTTPExposure(), a.Path.Project()
 	return func(b *intent.Object) bool {
-		other := b.Spec.(*intent.ServiceSpec).HTTPExposure()
+		other := b.ServiceSpec().HTTPExposure()
 		return one != nil && other != nil && one.IngressPort == other.IngressPort && project == b.Path.Project()
 	}
 }
@@ -60,7 +60,7 @@ func dividesHostWith(a *intent.Object) func(b *intent.Object) bool {
 // ServicesWithCertificateOf yields the services for which gateways serve HTTPS with the same
 // certificates as for a service, and that service itself, in path order.
 func (s *State) ServicesWithCertificateOf(service *intent.Object) iter.Seq[*intent.Object] {
-	return s.objectsAt(s.Lookup(ByCertificate, certificateKey(service.Spec.(*intent.ServiceSpec))))
+	return s.objectsAt(s.Lookup(ByCertificate, certificateKey(service.ServiceSpec())))
 }
 
 // certificateKey identifies the certificates with which gateways serve HTTPS for a service. It
@@ -85,7 +85,7 @@ func certificateText(spec *intent.ServiceSpec) [3]string {
 // service at each port of the ingress gateways, and that no two services use
 // the same plain TCP port.
 func (f *conflictFinder) findExposureConflicts() {
-	spec := f.own.Spec.(*intent.ServiceSpec)
+	spec := f.own.ServiceSpec()
 	if !spec.ExternalSupport {
 		return
 	}
@@ -105,10 +105,10 @@ func (f *conflictFinder) findExposureConflicts() {
 // findSameDNSName finds the service intents that publish the same external name, and may not share it. Within one
 // project, services can share a name by its paths, or if each has only plain TCP ports.
 func (f *conflictFinder) findSameDNSName() {
-	host, spec := f.state.ExternalHost(f.own), f.own.Spec.(*intent.ServiceSpec)
+	host, spec := f.state.ExternalHost(f.own), f.own.ServiceSpec()
 	canDivide := dividesHostWith(f.own)
 	for other := range f.state.ServicesWithExternalHost(host) {
-		theirs := other.Spec.(*intent.ServiceSpec)
+		theirs := other.ServiceSpec()
 		sharesByPath := canDivide(other) && spec.PathPrefix() != theirs.PathPrefix()
 		sharesByPort := f.own.Path.Project() == other.Path.Project() && exposesOnlyPlainTCP(spec) && exposesOnlyPlainTCP(theirs)
 		if !intent.IsSameService(f.own, other) && !sharesByPath && !sharesByPort {
@@ -176,13 +176,13 @@ func (f *conflictFinder) findNestedWildcards() {
 
 // findSameExternalName checks a port at which services are distinguished by name.
 func (f *conflictFinder) findSameExternalName(e *intent.Exposure) {
-	host, spec := f.state.ExternalHost(f.own), f.own.Spec.(*intent.ServiceSpec)
+	host, spec := f.state.ExternalHost(f.own), f.own.ServiceSpec()
 	canDivide := dividesHostWith(f.own)
 	for other := range f.state.ServicesWithExternalHost(host) {
 		if other.Path == f.own.Path {
 			continue
 		}
-		theirs, isSameService := other.Spec.(*intent.ServiceSpec), intent.IsSameService(f.own, other)
+		theirs, isSameService := other.ServiceSpec(), intent.IsSameService(f.own, other)
 		isDivisible := canDivide(other)
 		isDivided := isDivisible && spec.PathPrefix() != theirs.PathPrefix()
 		f.compare(ExposurePart, other, func(v *field.Violations, cluster string) {
@@ -221,7 +221,7 @@ func usesPort(spec *intent.ServiceSpec, port intent.IngressPort) bool {
 func (f *conflictFinder) findSameExternalPort(e *intent.Exposure) {
 	port := e.Port.Port
 	at := func(v *field.Violations) *field.Violations {
-		if i := slices.IndexFunc(f.own.Spec.(*intent.ServiceSpec).Ports, func(p intent.ServicePort) bool { return p.Port == port }); i >= 0 {
+		if i := slices.IndexFunc(f.own.ServiceSpec().Ports, func(p intent.ServicePort) bool { return p.Port == port }); i >= 0 {
 			v = v.In("ports").At(i)
 		}
 		return v.In("port")
@@ -240,7 +240,7 @@ func (f *conflictFinder) findSameExternalPort(e *intent.Exposure) {
 	var clusters []intent.Path
 	var first *intent.Gateway
 	for _, cluster := range f.state.ServerClusters(f.own) {
-		for _, g := range f.state.Get(cluster).Spec.(*intent.ClusterSpec).GatewaysOf(intent.Ingress) {
+		for _, g := range f.state.Get(cluster).ClusterSpec().GatewaysOf(intent.Ingress) {
 			if purposeOfPort(g, port) != "" {
 				clusters, first = append(clusters, cluster), cmp.Or(first, g)
 				break
@@ -304,7 +304,7 @@ func (f *conflictFinder) findSameZone(host string, other *intent.Object) {
 // publishedZone returns the DNS zone in which a cluster publishes an external
 // name, or nil.
 func (s *State) publishedZone(cluster intent.Path, host string) *intent.DNSZone {
-	record := s.Get(cluster).Spec.(*intent.ClusterSpec)
+	record := s.Get(cluster).ClusterSpec()
 	if record.DNS == nil || len(record.GatewaysOf(intent.Ingress)) == 0 || !record.DNS.Contains(host) {
 		return nil
 	}
@@ -317,7 +317,7 @@ func (s *State) publishedZone(cluster intent.Path, host string) *intent.DNSZone 
 // HasSameExposure reports whether two service intents of one service expose the same port of it
 // to callers outside the mesh, in the same way.
 func (s *State) HasSameExposure(a, b *intent.Object, e *intent.Exposure) bool {
-	one, other := a.Spec.(*intent.ServiceSpec), b.Spec.(*intent.ServiceSpec)
+	one, other := a.ServiceSpec(), b.ServiceSpec()
 	if e.Port.Protocol.IsHTTP() && (one.PathPrefix() != other.PathPrefix() || one.RedirectsToHTTPS() != other.RedirectsToHTTPS()) {
 		return false
 	}

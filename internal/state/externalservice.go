@@ -13,7 +13,7 @@ import (
 // ExternalServicesWithSameHost yields the external services in the same namespace for the same
 // outside host, in path order. It includes the given one.
 func (s *State) ExternalServicesWithSameHost(external *intent.Object) iter.Seq[*intent.Object] {
-	host := s.Namespace(external.Path) + "/" + external.Spec.(*intent.ExternalServiceSpec).ExternalServiceName
+	host := s.Namespace(external.Path) + "/" + external.ExternalServiceSpec().ExternalServiceName
 	return s.objectsAt(s.Lookup(ByExternalService, host))
 }
 
@@ -50,7 +50,7 @@ func externalServiceAddressKey(namespace, address string, port int) string {
 
 // findExternalServiceConflicts finds the intents that give an external service's host or addresses another meaning.
 func (f *conflictFinder) findExternalServiceConflicts() {
-	spec := f.own.Spec.(*intent.ExternalServiceSpec)
+	spec := f.own.ExternalServiceSpec()
 	for other := range f.state.objectsAt(f.state.Lookup(ByEntryHost, spec.ExternalServiceName)) {
 		f.compare(WholeIntent, other, func(v *field.Violations, cluster string) {
 			v.In("externalServiceName").Add("host %q on cluster %s is claimed by the ServiceEntry in %s", spec.ExternalServiceName, cluster, other.Path)
@@ -65,7 +65,7 @@ func (f *conflictFinder) findExternalServiceConflicts() {
 // checkSharedEntry compares the spec with another external service of the same host in
 // the same namespace and cluster.
 func checkSharedEntry(o *intent.ExternalServiceSpec, v *field.Violations, other *intent.Object, cluster string) {
-	theirs := other.Spec.(*intent.ExternalServiceSpec)
+	theirs := other.ExternalServiceSpec()
 	const together = "outbound intents of one host in one namespace share its ServiceEntry"
 	if o.Port == theirs.Port {
 		checkSharedPort(o, v, other, cluster)
@@ -84,7 +84,7 @@ func checkSharedEntry(o *intent.ExternalServiceSpec, v *field.Violations, other 
 // checkSharedPort compares the spec with another external service of the same host and port in the same
 // namespace and cluster. Proxies tell the apps apart only by their labels.
 func checkSharedPort(o *intent.ExternalServiceSpec, v *field.Violations, other *intent.Object, cluster string) {
-	theirs := other.Spec.(*intent.ExternalServiceSpec)
+	theirs := other.ExternalServiceSpec()
 	switch {
 	case o.Protocol != theirs.Protocol:
 		v.In("protocol").Add("%s has %s for port %d on cluster %s: a port has one protocol in a namespace", other.Path, theirs.Protocol, o.Port, cluster)
@@ -100,7 +100,7 @@ func checkSharedPort(o *intent.ExternalServiceSpec, v *field.Violations, other *
 func (f *conflictFinder) findSameAddresses(spec *intent.ExternalServiceSpec) {
 	for i, address := range spec.Addresses() {
 		for other := range f.state.objectsAt(f.state.Lookup(ByExternalServiceAddress, externalServiceAddressKey(f.state.Namespace(f.own.Path), address, spec.Port))) {
-			if other.Spec.(*intent.ExternalServiceSpec).ExternalServiceName == spec.ExternalServiceName {
+			if other.ExternalServiceSpec().ExternalServiceName == spec.ExternalServiceName {
 				continue
 			}
 			f.compare(WholeIntent, other, func(v *field.Violations, cluster string) {
@@ -114,5 +114,5 @@ func (f *conflictFinder) findSameAddresses(spec *intent.ExternalServiceSpec) {
 // ExternalServiceClusters returns the clusters from which an outside service is
 // called, in path order.
 func (s *State) ExternalServiceClusters(external *intent.Object) []intent.Path {
-	return s.ClustersOfApp(external.Path.Group(), external.Spec.(*intent.ExternalServiceSpec).App)
+	return s.ClustersOfApp(external.Path.Group(), external.ExternalServiceSpec().App)
 }

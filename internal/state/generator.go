@@ -22,7 +22,7 @@ func (s *State) GeneratorResults(cluster intent.Path) iter.Seq[*intent.Object] {
 
 // precedes reports whether objects that two generators give belong to the first one.
 func (s *State) precedes(a, b intent.Path) bool {
-	first, second := s.Get(a).Spec.(*intent.GeneratorSpec).Priority, s.Get(b).Spec.(*intent.GeneratorSpec).Priority
+	first, second := s.Get(a).GeneratorSpec().Priority, s.Get(b).GeneratorSpec().Priority
 	return first < second || first == second && a < b
 }
 
@@ -32,7 +32,7 @@ func (s *State) precedes(a, b intent.Path) bool {
 func (s *State) OwnerOf(result *intent.Object, o *intent.KubernetesObject) intent.Path {
 	namespace, cluster := o.Metadata.Namespace, result.Path.ResultCluster()
 	for other := range s.Lookup(ByIstioResource, o.Key(namespace)) {
-		if s.Get(other).Spec.(*intent.IstioResourceSpec).Clusters.Includes(s.Get(cluster)) {
+		if s.Get(other).IstioResourceSpec().Clusters.Includes(s.Get(cluster)) {
 			return other
 		}
 	}

@@ -11,7 +11,7 @@ import (
 // It returns "" when there is none.
 func (s *State) Namespace(p intent.Path) string {
 	if g := s.Get(p.Group()); g != nil {
-		return g.Spec.(*intent.GroupSpec).Namespace
+		return g.GroupSpec().Namespace
 	}
 	return ""
 }
@@ -91,7 +91,7 @@ func (s *State) SidecarScopeGroup(namespace string, cluster intent.Path) *intent
 		return nil
 	}
 	for _, g := range s.GroupsInNamespace(namespace, cluster) {
-		if g.Spec.(*intent.GroupSpec).SidecarScope && !s.IsLeftOut(g, SidecarScopePart, cluster) {
+		if g.GroupSpec().SidecarScope && !s.IsLeftOut(g, SidecarScopePart, cluster) {
 			return g
 		}
 	}

@@ -74,14 +74,14 @@ func (s *State) servicesRoutedBy(o *intent.KubernetesObject, namespace string) [
 
 // ServicesRoutedBy returns the services whose calls an Istio resource may route.
 func (s *State) ServicesRoutedBy(resource *intent.Object) []intent.Path {
-	return s.servicesRoutedBy(&resource.Spec.(*intent.IstioResourceSpec).Resource, s.ResourceNamespace(resource))
+	return s.servicesRoutedBy(&resource.IstioResourceSpec().Resource, s.ResourceNamespace(resource))
 }
 
 // VirtualServicesOf yields the Istio resources that route calls of a service intent's service, each
 // with the host that it names.
 func (s *State) VirtualServicesOf(in *intent.Object) iter.Seq2[*intent.Object, string] {
 	return func(yield func(*intent.Object, string) bool) {
-		service := in.Spec.(*intent.ServiceSpec).ServiceName + "." + s.Namespace(in.Path) + ".svc"
+		service := in.ServiceSpec().ServiceName + "." + s.Namespace(in.Path) + ".svc"
 		for _, host := range []string{routedHost(s.Host(in), ""), service} {
 			for resource := range s.Lookup(ByRouteHost, host) {
 				if !yield(s.Get(resource), host) {
@@ -96,7 +96,7 @@ func (s *State) VirtualServicesOf(in *intent.Object) iter.Seq2[*intent.Object, s
 // routes calls of a service intent's service.
 func (s *State) HasVirtualService(in, cluster *intent.Object, namespaces []string) bool {
 	for o := range s.VirtualServicesOf(in) {
-		isDelivered := o.Spec.(*intent.IstioResourceSpec).Clusters.Includes(cluster) && !s.IsLeftOut(o, WholeIntent, cluster.Path)
+		isDelivered := o.IstioResourceSpec().Clusters.Includes(cluster) && !s.IsLeftOut(o, WholeIntent, cluster.Path)
 		if isDelivered && slices.Contains(namespaces, s.ResourceNamespace(o)) {
 			return true
 		}

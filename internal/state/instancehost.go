@@ -27,7 +27,7 @@ func (s *State) ServicesOwningHost(host string) iter.Seq[intent.Path] {
 			}
 		}
 		for p := range s.Lookup(ByHost, hostOfInstance(host)) {
-			if s.Get(p).Spec.(*intent.ServiceSpec).PerClusterNames && !yield(p) {
+			if s.Get(p).ServiceSpec().PerClusterNames && !yield(p) {
 				return
 			}
 		}

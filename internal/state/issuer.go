@@ -12,7 +12,7 @@ import (
 // them accepts, so one service could add keys of its own for an issuer that
 // another one trusts.
 func (f *conflictFinder) findOtherIssuerKeys() {
-	spec := f.own.Spec.(*intent.ServiceSpec)
+	spec := f.own.ServiceSpec()
 	if len(spec.JWT) == 0 {
 		return
 	}
@@ -20,7 +20,7 @@ func (f *conflictFinder) findOtherIssuerKeys() {
 		f.compare(JWTPart, other, func(v *field.Violations, cluster string) {
 			for i, j := range spec.JWT {
 				differs := func(t intent.JWTRule) bool { return t.Issuer == j.Issuer && !acceptsSameTokens(&t, &j) }
-				if slices.ContainsFunc(other.Spec.(*intent.ServiceSpec).JWT, differs) {
+				if slices.ContainsFunc(other.ServiceSpec().JWT, differs) {
 					v.In("jwt").At(i).Add("%s has the same pods on cluster %s and takes other tokens of issuer %q: give the same keys and audiences", other.Path, cluster, field.Clip(j.Issuer))
 				}
 			}

@@ -13,7 +13,7 @@ import (
 // ResourceNamespace returns the namespace of an Istio resource: its own, or
 // else its group's.
 func (s *State) ResourceNamespace(o *intent.Object) string {
-	if ns := o.Spec.(*intent.IstioResourceSpec).Resource.Metadata.Namespace; ns != "" {
+	if ns := o.IstioResourceSpec().Resource.Metadata.Namespace; ns != "" {
 		return ns
 	}
 	return s.Namespace(o.Path)
@@ -27,7 +27,7 @@ func (s *State) ResourcesIn(apiGroup, kind, namespace string) iter.Seq[*intent.O
 
 // findResourceConflicts finds the Istio resources with the same name, and the external services for the hosts of a ServiceEntry.
 func (f *conflictFinder) findResourceConflicts() {
-	resource := &f.own.Spec.(*intent.IstioResourceSpec).Resource
+	resource := &f.own.IstioResourceSpec().Resource
 	part := WholeIntent
 	if slices.Contains([]string{"AuthorizationPolicy", "PeerAuthentication", "NetworkPolicy"}, resource.Kind) {
 		part = PolicyNamePart
@@ -85,5 +85,5 @@ func PrefixOf(text string) (netip.Prefix, bool) {
 
 // istioResourceKey returns the identity of an Istio resource within a cluster.
 func (s *State) istioResourceKey(o *intent.Object) string {
-	return o.Spec.(*intent.IstioResourceSpec).Resource.Key(s.ResourceNamespace(o))
+	return o.IstioResourceSpec().Resource.Key(s.ResourceNamespace(o))
 }

@@ -10,7 +10,7 @@ import (
 // SharedToken returns the shared token with an ID, or nil.
 func (s *State) SharedToken(id string) *intent.SharedTokenSpec {
 	if o := s.Get(intent.SharedTokenPath(id)); o != nil {
-		return o.Spec.(*intent.SharedTokenSpec)
+		return o.SharedTokenSpec()
 	}
 	return nil
 }
@@ -18,7 +18,7 @@ func (s *State) SharedToken(id string) *intent.SharedTokenSpec {
 // JoinRequest returns the join request at a path, or nil if there is none or it has lapsed.
 func (s *State) JoinRequest(p intent.Path, now time.Time) *intent.JoinRequestSpec {
 	if o := s.Get(p); o != nil && !s.HasLapsed(o, now) {
-		return o.Spec.(*intent.JoinRequestSpec)
+		return o.JoinRequestSpec()
 	}
 	return nil
 }
@@ -27,7 +27,7 @@ func (s *State) JoinRequest(p intent.Path, now time.Time) *intent.JoinRequestSpe
 func (s *State) JoinRequests(collection intent.Path, now time.Time) iter.Seq2[*intent.Object, *intent.JoinRequestSpec] {
 	return func(yield func(*intent.Object, *intent.JoinRequestSpec) bool) {
 		for o := range s.List(intent.KindJoinRequest, collection) {
-			if !s.HasLapsed(o, now) && !yield(o, o.Spec.(*intent.JoinRequestSpec)) {
+			if !s.HasLapsed(o, now) && !yield(o, o.JoinRequestSpec()) {
 				return
 			}
 		}
@@ -37,7 +37,7 @@ func (s *State) JoinRequests(collection intent.Path, now time.Time) iter.Seq2[*i
 // HasLapsed reports whether a join request has expired, or its shared token was revoked. Later
 // requests delete it.
 func (s *State) HasLapsed(request *intent.Object, now time.Time) bool {
-	spec := request.Spec.(*intent.JoinRequestSpec)
+	spec := request.JoinRequestSpec()
 	return !now.Before(spec.ExpiresAt) || spec.SharedToken != "" && s.SharedToken(spec.SharedToken) == nil
 }
 

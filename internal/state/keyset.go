@@ -11,7 +11,7 @@ import (
 // KeySet returns the stored keys of a jwksUri. It is zero before the outcome of the first fetch is known.
 func (s *State) KeySet(uri string) intent.KeySetSpec {
 	if o := s.Get(intent.KeySetPath(uri)); o != nil {
-		return *o.Spec.(*intent.KeySetSpec)
+		return *o.KeySetSpec()
 	}
 	return intent.KeySetSpec{}
 }

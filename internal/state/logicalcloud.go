@@ -8,7 +8,7 @@ import (
 // LogicalCloudOf returns the path of the logical cloud that a group names, or "". The name
 // may be any text, and the cloud need not exist.
 func LogicalCloudOf(o *intent.Object) intent.Path {
-	name := o.Spec.(*intent.GroupSpec).LogicalCloud
+	name := o.GroupSpec().LogicalCloud
 	if field.CheckName(name) != "" {
 		return ""
 	}

@@ -132,7 +132,7 @@ func (s *State) Apply(o *Outcome, appendedAt time.Time) (*State, Result, error) 
 func (tx *Txn) apply(o *Outcome) ([]Change, error) {
 	for _, stored := range o.Objects {
 		stamped := tx.stamp(stored.Body, o)
-		lacksChange := stored.Path.Kind() == intent.KindRollout && IsActiveRollout(stamped) && stamped.Spec.(*intent.RolloutSpec).Resolved == nil
+		lacksChange := stored.Path.Kind() == intent.KindRollout && IsActiveRollout(stamped) && stamped.RolloutSpec().Resolved == nil
 		if stored.Path.Kind() == "" || lacksChange {
 			return nil, fmt.Errorf("the outcome contains an unknown or incomplete object at %q", stored.Path)
 		}
@@ -195,7 +195,7 @@ func (tx *Txn) stamp(decided *intent.Object, o *Outcome) *intent.Object {
 		r := *spec
 		r.Progress = r.Progress.Committed(uint64(o.Revision), uint64(tx.next.revision), tx.next.at)
 		if IsActiveRollout(decided) && r.Resolved == nil && old != nil { // see withoutKnownChange
-			known := old.Spec.(*intent.RolloutSpec)
+			known := old.RolloutSpec()
 			r.Ops, r.Resolved = known.Ops, known.Resolved
 		}
 		stamped.Spec = &r

@@ -17,7 +17,7 @@ func (s *State) ForCluster(cluster intent.Path) *State {
 	}
 	out := s
 	for _, o := range s.ActiveRollouts() {
-		if o.Spec.(*intent.RolloutSpec).Progress.HasReached(cluster.ClusterName()) {
+		if o.RolloutSpec().Progress.HasReached(cluster.ClusterName()) {
 			out = out.WithRollout(o)
 		}
 	}
@@ -28,7 +28,7 @@ func (s *State) ForCluster(cluster intent.Path) *State {
 func (s *State) WithRollout(o *intent.Object) *State {
 	s.staged.mu.Lock()
 	defer s.staged.mu.Unlock()
-	r, known := o.Spec.(*intent.RolloutSpec), s.staged.byRollout[o.Path]
+	r, known := o.RolloutSpec(), s.staged.byRollout[o.Path]
 	isReusable := known.state != nil && known.state.overlays[o.Path] == r.Resolved
 	if isReusable && len(known.missed) == 0 {
 		return known.state

@@ -24,7 +24,7 @@ func (s *State) IsAppOnCluster(group intent.Path, app string, cluster *intent.Ob
 // if the app has no placement.
 func (s *State) Placement(group intent.Path, app string) intent.ClusterSelector {
 	if g := s.Get(group); g != nil {
-		for _, p := range g.Spec.(*intent.GroupSpec).Placements {
+		for _, p := range g.GroupSpec().Placements {
 			if p.App == app {
 				return p.ClusterSelector()
 			}

@@ -163,7 +163,7 @@ func (s *State) untracked() *State {
 // MayDependOn reports whether the queries so far might have had other results with the change of an active
 // rollout. It is always true for a State without a read set.
 func (s *State) MayDependOn(rollout *intent.Object) bool {
-	keys := rollout.Spec.(*intent.RolloutSpec).Resolved.Keys
+	keys := rollout.RolloutSpec().Resolved.Keys
 	if s.reads == nil || s.reads.contains(wildcardKey) {
 		return true
 	}

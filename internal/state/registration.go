@@ -19,7 +19,7 @@ func (s *State) IgnoredFields(cluster intent.Path) []string {
 	if status == nil {
 		return nil
 	}
-	record := s.RecordOrDefault(cluster).Spec.(*intent.ClusterSpec)
+	record := s.RecordOrDefault(cluster).ClusterSpec()
 	var names []string
 	for _, name := range intent.ClusterFields {
 		if digest, ok := status.Ignored[name]; ok && digest != record.FieldDigest(name) {

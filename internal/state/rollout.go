@@ -75,5 +75,5 @@ func RolloutShares(r *intent.RolloutSpec) []intent.Path {
 
 // IsActiveRollout reports whether a rollout exists and has not ended.
 func IsActiveRollout(o *intent.Object) bool {
-	return o != nil && !o.Spec.(*intent.RolloutSpec).Progress.Phase.IsFinal()
+	return o != nil && !o.RolloutSpec().Progress.Phase.IsFinal()
 }

@@ -13,7 +13,7 @@ import (
 // the default, which consists of its service, its group's namespace and the
 // store's suffix.
 func (s *State) Host(service *intent.Object) string {
-	spec := service.Spec.(*intent.ServiceSpec)
+	spec := service.ServiceSpec()
 	if spec.GlobalName != "" {
 		return spec.GlobalName
 	}
@@ -22,13 +22,13 @@ func (s *State) Host(service *intent.Object) string {
 
 // ServerClusters returns the clusters that serve a service, in path order.
 func (s *State) ServerClusters(service *intent.Object) []intent.Path {
-	return s.ClustersOfApp(service.Path.Group(), service.Spec.(*intent.ServiceSpec).App)
+	return s.ClustersOfApp(service.Path.Group(), service.ServiceSpec().App)
 }
 
 // ServicesWithSameName yields the other service intents with the same Kubernetes
 // service name and namespace, in path order.
 func (s *State) ServicesWithSameName(service *intent.Object) iter.Seq[*intent.Object] {
-	return s.otherServices(service, ByService, service.Spec.(*intent.ServiceSpec).ServiceName)
+	return s.otherServices(service, ByService, service.ServiceSpec().ServiceName)
 }
 
 // ServicesSelecting yields the services in a namespace that have an appLabel.
@@ -39,7 +39,7 @@ func (s *State) ServicesSelecting(namespace, appLabel string) iter.Seq[*intent.O
 // ServicesWithSamePods yields the other services that select the same pods, by
 // namespace and label, in path order.
 func (s *State) ServicesWithSamePods(service *intent.Object) iter.Seq[*intent.Object] {
-	return s.otherServices(service, ByPodLabel, service.Spec.(*intent.ServiceSpec).AppLabel)
+	return s.otherServices(service, ByPodLabel, service.ServiceSpec().AppLabel)
 }
 
 // otherServices yields the other services that share an indexed value in a
@@ -75,7 +75,7 @@ func (f *conflictFinder) findSameServiceName() {
 		}
 		f.compare(ServicePart, other, func(v *field.Violations, cluster string) {
 			v.In("serviceName").Add("service %s/%s on cluster %s is claimed by %s: intents that describe one service are in one group and have the same app",
-				f.state.Namespace(other.Path), other.Spec.(*intent.ServiceSpec).ServiceName, cluster, other.Path)
+				f.state.Namespace(other.Path), other.ServiceSpec().ServiceName, cluster, other.Path)
 		})
 	}
 }

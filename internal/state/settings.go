@@ -35,7 +35,7 @@ func (s *State) Configure(settings intent.Settings, at time.Time) (*Outcome, err
 // findSuffixUser returns a service or a rollout that may contain a default global name, or "".
 func (s *State) findSuffixUser() intent.Path {
 	for in := range s.List(intent.KindService, "") {
-		if in.Spec.(*intent.ServiceSpec).GlobalName == "" {
+		if in.ServiceSpec().GlobalName == "" {
 			return in.Path
 		}
 	}

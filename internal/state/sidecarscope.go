@@ -24,7 +24,7 @@ const networkingAPI = "networking.istio.io"
 // findCompetingSidecarScopes finds the groups that generate a Sidecar for the whole namespace, if
 // the Istio resource is such a Sidecar too. Istio does not define the behavior of two.
 func (f *conflictFinder) findCompetingSidecarScopes() {
-	if !isNamespaceSidecar(&f.own.Spec.(*intent.IstioResourceSpec).Resource) {
+	if !isNamespaceSidecar(&f.own.IstioResourceSpec().Resource) {
 		return
 	}
 	namespace := f.state.ResourceNamespace(f.own)
@@ -41,7 +41,7 @@ func (f *conflictFinder) findCompetingSidecarScopes() {
 func (f *conflictFinder) findCompetingSidecars() {
 	for other := range f.state.CompetingSidecars(f.own) {
 		f.compare(SidecarScopePart, other, func(v *field.Violations, cluster string) {
-			if isNamespaceSidecar(&other.Spec.(*intent.IstioResourceSpec).Resource) {
+			if isNamespaceSidecar(&other.IstioResourceSpec().Resource) {
 				v.In("sidecarScope").Add("%s already has a Sidecar for the namespace on cluster %s", other.Path, cluster)
 			}
 		})
@@ -51,7 +51,7 @@ func (f *conflictFinder) findCompetingSidecars() {
 // CompetingSidecars yields the Istio resources that may conflict with the
 // Sidecar of a group.
 func (s *State) CompetingSidecars(group *intent.Object) iter.Seq[*intent.Object] {
-	spec := group.Spec.(*intent.GroupSpec)
+	spec := group.GroupSpec()
 	if !spec.SidecarScope {
 		return func(func(*intent.Object) bool) {}
 	}

@@ -264,9 +264,9 @@ func (s *State) ClientsPlacedByLabel() iter.Seq[*intent.Object] {
 }
 
 func (s *State) clientPlacement(client *intent.Object) intent.ClusterSelector {
-	return s.Placement(intent.ClientGroup(client), client.Spec.(*intent.ClientSpec).App)
+	return s.Placement(intent.ClientGroup(client), client.ClientSpec().App)
 }
 
 func trustDomainOf(cluster *intent.Object) string {
-	return cluster.Spec.(*intent.ClusterSpec).TrustDomain
+	return cluster.ClusterSpec().TrustDomain
 }

@@ -74,7 +74,7 @@ func (tx *Txn) Delete(p intent.Path) {
 func (tx *Txn) replace(p intent.Path, o *intent.Object) {
 	kind, old := p.Kind(), tx.next.Get(p)
 	var moved []*intent.Object // their index keys contain the group's namespace
-	if kind == intent.KindGroup && (o == nil || o.Spec.(*intent.GroupSpec).Namespace != tx.next.Namespace(p)) {
+	if kind == intent.KindGroup && (o == nil || o.GroupSpec().Namespace != tx.next.Namespace(p)) {
 		moved = tx.next.namespacedObjects(p)
 	}
 	was := tx.next.keysOfAll(append(moved, old))
@@ -136,7 +136,7 @@ func invalidatesLists(c Change) bool {
 	case c.Path.Kind() == intent.KindCluster:
 		return c.Old != nil
 	case keepsResolvedChange(c):
-		return c.New.Spec.(*intent.RolloutSpec).Progress.Phase == waves.RollingBack
+		return c.New.RolloutSpec().Progress.Phase == waves.RollingBack
 	}
 	return true
 }
@@ -146,7 +146,7 @@ func keepsResolvedChange(c Change) bool {
 	if c.Path.Kind() != intent.KindRollout || !IsActiveRollout(c.Old) || c.New == nil {
 		return false
 	}
-	return c.Old.Spec.(*intent.RolloutSpec).Resolved == c.New.Spec.(*intent.RolloutSpec).Resolved
+	return c.Old.RolloutSpec().Resolved == c.New.RolloutSpec().Resolved
 }
 
 // withoutKnownChange returns the new object of a change for the log. Each step of a rollout would otherwise
@@ -155,7 +155,7 @@ func withoutKnownChange(c Change) *intent.Object {
 	if !keepsResolvedChange(c) {
 		return c.New
 	}
-	o, r := *c.New, *c.New.Spec.(*intent.RolloutSpec)
+	o, r := *c.New, *c.New.RolloutSpec()
 	r.Ops, r.Resolved = nil, nil
 	o.Spec = &r
 	return &o

@@ -80,7 +80,7 @@ func vipKeys(v intent.VIP, host string) []string {
 func (s *State) TakenVIPs() int {
 	n := 2 + open(s.vips).Len()
 	for _, o := range s.ActiveRollouts() {
-		n += len(o.Spec.(*intent.RolloutSpec).ReservedVIPs)
+		n += len(o.RolloutSpec().ReservedVIPs)
 	}
 	return n
 }

@@ -22,7 +22,7 @@ type Visibility struct {
 
 // Visibility returns the reach of a service intent's service.
 func (s *State) Visibility(service *intent.Object) Visibility {
-	return Visibility{s, service, s.scopeOf(service), s.Placement(service.Path.Group(), service.Spec.(*intent.ServiceSpec).App)}
+	return Visibility{s, service, s.scopeOf(service), s.Placement(service.Path.Group(), service.ServiceSpec().App)}
 }
 
 // scopeOf returns the scope that the service intents of a service state. Without one, a locality policy or a
@@ -38,7 +38,7 @@ func (s *State) scopeOf(service *intent.Object) intent.Scope {
 // RuleSplittingByCluster returns a routing rule of a service intent's service that names a cluster, or "".
 func (s *State) RuleSplittingByCluster(service *intent.Object) intent.Path {
 	for rule := range s.RulesOfService(service) {
-		if slices.ContainsFunc(rule.Spec.(*intent.RoutingRuleSpec).Split, func(s routing.Split) bool { return s.Cluster != "" }) {
+		if slices.ContainsFunc(rule.RoutingRuleSpec().Split, func(s routing.Split) bool { return s.Cluster != "" }) {
 			return rule.Path
 		}
 	}

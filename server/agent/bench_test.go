@@ -35,7 +35,7 @@ func BenchmarkAgents(b *testing.B) {
 	store.MustApply(b, fleettest.PutOp(b, fleettest.GroupPath(0), &intent.GroupSpec{Namespace: "shop"}), fleettest.PutOp(b, fleettest.GroupPath(0)+"/traffic-group-intents/tg", &intent.TrafficGroupSpec{}))
 	change := func(i, version int) {
 		op := route(b, i, fmt.Sprint("v", version))
-		op.Object.Spec.(*intent.IstioResourceSpec).Clusters = intent.ClusterSelector{Selector: &intent.Selector{MatchLabels: map[string]string{"fleet": "all"}}}
+		op.Object.IstioResourceSpec().Clusters = intent.ClusterSelector{Selector: &intent.Selector{MatchLabels: map[string]string{"fleet": "all"}}}
 		store.MustApply(b, op)
 	}
 	for i := range resources {

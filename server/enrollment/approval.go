@@ -40,7 +40,7 @@ func createRequest(st *state.State, a *applicant, request *intent.JoinRequestSpe
 	ops := []intent.Op{st.Replace(a.requestPath(), request)}
 	var ofCluster, ofToken int
 	for o := range st.List(intent.KindJoinRequest, "") {
-		switch other := o.Spec.(*intent.JoinRequestSpec); {
+		switch other := o.JoinRequestSpec(); {
 		case o.Path == a.requestPath():
 		case st.HasLapsed(o, a.now):
 			if len(ops) <= maxLapsedDeletes {

@@ -83,7 +83,7 @@ func validateUnit(ctx context.Context, d *diff.Diff, unit *intent.Object, isWrit
 
 func validateDataPlane(d *diff.Diff, unit, cluster *intent.Object, isWritten bool) error {
 	err := plan.ValidateAmbient(d.New, unit, cluster)
-	contradictsItself := cluster.Spec.(*intent.ClusterSpec).DataPlane.HasZtunnel()
+	contradictsItself := cluster.ClusterSpec().DataPlane.HasZtunnel()
 	if err == nil || !isWritten && !contradictsItself {
 		return nil
 	}

@@ -30,7 +30,7 @@ func (f *finder) addRetainedServices(states ...*state.State) {
 				drainingRoutes = append(drainingRoutes, unit)
 			}
 			for _, route := range drainingRoutes {
-				for _, service := range st.ServicesOfPods(st.Get(route).Spec.(*intent.DrainingRouteSpec).Pods) {
+				for _, service := range st.ServicesOfPods(st.Get(route).DrainingRouteSpec().Pods) {
 					f.add(service.Path)
 				}
 			}

@@ -65,7 +65,7 @@ func serverUseOf(st *state.State, service intent.Path) serverUse {
 	if o == nil {
 		return serverUse{}
 	}
-	spec := o.Spec.(*intent.ServiceSpec)
+	spec := o.ServiceSpec()
 	if e := spec.HTTPExposure(); e == nil || !e.IsTerminated() {
 		return serverUse{}
 	}

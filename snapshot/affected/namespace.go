@@ -18,7 +18,7 @@ func (f *finder) addGroupsInSameNamespace(old, next *state.State, group intent.P
 		if o == nil {
 			continue
 		}
-		namespace := o.Spec.(*intent.GroupSpec).Namespace
+		namespace := o.GroupSpec().Namespace
 		clusters := plan.GroupClusters(at, o)
 		f.addSidecarGroupsOn(old, namespace, clusters)
 		f.addSidecarGroupsOn(next, namespace, clusters)

@@ -33,5 +33,5 @@ func affectsRouting(st *state.State, path intent.Path) bool {
 		return true
 	}
 	client := st.Get(path.Parent())
-	return client == nil || len(client.Spec.(*intent.ClientSpec).CIDRs) > 0
+	return client == nil || len(client.ClientSpec().CIDRs) > 0
 }

@@ -16,7 +16,7 @@ func servicesWithChangedPatterns(old, next *state.State, changes []state.Change)
 		if cluster == nil || cluster.Kind() != intent.KindCluster {
 			return false
 		}
-		domain := cluster.Spec.(*intent.ClusterSpec).TrustDomain
+		domain := cluster.ClusterSpec().TrustDomain
 		return old.MayMatchPattern(domain) || next.MayMatchPattern(domain)
 	}
 	if !slices.ContainsFunc(changes, func(c state.Change) bool { return mayMatch(c.Old) || mayMatch(c.New) }) {

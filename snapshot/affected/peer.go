@@ -72,7 +72,7 @@ func (p *peerFinder) changesEverywhere(service *intent.Object) bool {
 		return true
 	}
 	for rule := range next.List(intent.KindRoutingRule, service.Path) {
-		for _, split := range rule.Spec.(*intent.RoutingRuleSpec).Split {
+		for _, split := range rule.RoutingRuleSpec().Split {
 			_, ran := slices.BinarySearch(before, intent.ParseClusterName(split.Cluster))
 			if _, runs := slices.BinarySearch(after, intent.ParseClusterName(split.Cluster)); ran != runs {
 				return true
@@ -92,7 +92,7 @@ func (p *peerFinder) addPeers(found peerLists, st *state.State, service *intent.
 	visibility, hasZone := st.Visibility(service), false
 	clients := slices.Collect(st.List(intent.KindClient, service.Path))
 	for _, o := range st.DrainingRoutes(service) {
-		if r := o.Spec.(*intent.DrainingRouteSpec); !wantsCallersOnly && state.HaveCommonCluster(r.Callers, p.touched) {
+		if r := o.DrainingRouteSpec(); !wantsCallersOnly && state.HaveCommonCluster(r.Callers, p.touched) {
 			found.add(r.Servers)
 		}
 	}
@@ -105,7 +105,7 @@ func (p *peerFinder) addPeers(found peerLists, st *state.State, service *intent.
 			continue
 		}
 		found.add(visibility.ServersFor(cluster))
-		hasZone = hasZone || record.Spec.(*intent.ClusterSpec).DNS != nil
+		hasZone = hasZone || record.ClusterSpec().DNS != nil
 	}
 	if host := st.ExternalHost(service); host != "" && hasZone {
 		for other := range st.ServicesWithExternalHost(host) {

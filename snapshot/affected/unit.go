@@ -76,7 +76,7 @@ func newFinder(old, next *state.State, changes []state.Change) finder {
 		case intent.KindGenerator:
 			f.addGenerator(next, c)
 		case intent.KindKeySet:
-			f.add(slices.Collect(next.ServicesWithKeySet(cmp.Or(c.New, c.Old).Spec.(*intent.KeySetSpec).URI))...)
+			f.add(slices.Collect(next.ServicesWithKeySet(cmp.Or(c.New, c.Old).KeySetSpec().URI))...)
 		default:
 			if in := c.Path.Service(); in != "" {
 				f.units[in] = true
@@ -178,7 +178,7 @@ func (f *finder) addEditedGroup(old, next *state.State, group intent.Path) {
 		f.groups[group] = true
 		return
 	}
-	was, is := old.Get(group).Spec.(*intent.GroupSpec), next.Get(group).Spec.(*intent.GroupSpec)
+	was, is := old.Get(group).GroupSpec(), next.Get(group).GroupSpec()
 	if reflect.DeepEqual(was, is) {
 		return
 	}
@@ -222,18 +222,18 @@ func unitsByApp(st *state.State, group intent.Path) map[string][]intent.Path {
 	units := map[string][]intent.Path{}
 	add := func(app string, unit intent.Path) { units[app] = append(units[app], unit) }
 	for o := range st.List(intent.KindService, group) {
-		add(o.Spec.(*intent.ServiceSpec).App, o.Path)
+		add(o.ServiceSpec().App, o.Path)
 	}
 	for o := range st.List(intent.KindExternalService, group) {
-		add(o.Spec.(*intent.ExternalServiceSpec).App, o.Path)
+		add(o.ExternalServiceSpec().App, o.Path)
 	}
 	for o := range st.List(intent.KindClient, group) {
 		if intent.ClientGroup(o) == group {
-			add(o.Spec.(*intent.ClientSpec).App, o.Path.Service())
+			add(o.ClientSpec().App, o.Path.Service())
 		}
 	}
 	for client := range st.CrossGroupClients(group) {
-		add(st.Get(client).Spec.(*intent.ClientSpec).App, client.Service())
+		add(st.Get(client).ClientSpec().App, client.Service())
 	}
 	return units
 }
@@ -326,7 +326,7 @@ func (f *finder) addWaypointGroups(old, next *state.State) {
 
 // addGenerator adds all that a generator gave if its priority changes.
 func (f *finder) addGenerator(next *state.State, c state.Change) {
-	if c.Old == nil || c.New == nil || c.Old.Spec.(*intent.GeneratorSpec).Priority == c.New.Spec.(*intent.GeneratorSpec).Priority {
+	if c.Old == nil || c.New == nil || c.Old.GeneratorSpec().Priority == c.New.GeneratorSpec().Priority {
 		return // its results have changes of their own
 	}
 	for o := range next.List(intent.KindGeneratorResult, c.Path) {

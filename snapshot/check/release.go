@@ -51,7 +51,7 @@ func ValidateRelease(t *resource.Type, spec proto.Message, cluster *intent.Objec
 	if path == "" {
 		return nil
 	}
-	return fmt.Errorf("%s needs Istio 1.%d or later, and the cluster runs %s", path, since, cluster.Spec.(*intent.ClusterSpec).Istio.Version)
+	return fmt.Errorf("%s needs Istio 1.%d or later, and the cluster runs %s", path, since, cluster.ClusterSpec().Istio.Version)
 }
 
 // firstUnknown finds the first field or enum value in a message that an Istio

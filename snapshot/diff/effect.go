@@ -75,7 +75,7 @@ func (d *Diff) changedDeliveries() map[intent.Path]response.DeliveryChange {
 		if was == nil || is == nil || !d.Includes(cluster) {
 			continue
 		}
-		if from, to := was.Spec.(*intent.ClusterSpec).Delivery, is.Spec.(*intent.ClusterSpec).Delivery; from != to {
+		if from, to := was.ClusterSpec().Delivery, is.ClusterSpec().Delivery; from != to {
 			out[cluster] = response.DeliveryChange{From: from, To: to}
 		}
 	}

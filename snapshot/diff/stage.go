@@ -55,7 +55,7 @@ func (d *Diff) Stages() []*Diff {
 func reachedSteps(old, next *state.State) map[intent.Path][]waves.Step {
 	out := map[intent.Path][]waves.Step{}
 	for _, o := range slices.Concat(old.ActiveRollouts(), next.ActiveRollouts()) {
-		if progress := o.Spec.(*intent.RolloutSpec).Progress; progress.Reached > len(out[o.Path]) {
+		if progress := o.RolloutSpec().Progress; progress.Reached > len(out[o.Path]) {
 			out[o.Path] = progress.Steps[:progress.Reached]
 		}
 	}

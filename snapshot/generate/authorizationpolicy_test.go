@@ -74,7 +74,7 @@ func TestDeletions(t *testing.T) {
 	one := func(w write) []write { return []write{w} }
 	alsoDescribed := func(path intent.Path, change func(*intent.ServiceSpec)) write {
 		return func(t *testing.T, m *fleettest.MemoryStore) intent.Op {
-			spec := fleettest.CopySpec(ledger, m.State().Get(ledger).Spec.(*intent.ServiceSpec))
+			spec := fleettest.CopySpec(ledger, m.State().Get(ledger).ServiceSpec())
 			spec.ExternalSupport = false
 			change(spec)
 			return fleettest.PutOp(t, path, spec)
@@ -179,7 +179,7 @@ func TestOwnTrustDomain(t *testing.T) {
 		}
 		cluster := slices.Collect(st.List(intent.KindCluster, ""))[0]
 		manifests := func(domain string, plane intent.DataPlane, isForZtunnel bool) string {
-			spec := *cluster.Spec.(*intent.ClusterSpec)
+			spec := *cluster.ClusterSpec()
 			spec.TrustDomain, spec.DataPlane = domain, plane
 			next := fleettest.MustTransact(t, st, fleettest.Epoch, intent.Op{Method: intent.Put, Path: cluster.Path, Object: &intent.Object{Metadata: cluster.Metadata, Spec: &spec}})
 			configs, _ := clusterObjects(next, next.Get(cluster.Path))

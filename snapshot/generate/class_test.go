@@ -94,7 +94,7 @@ const twinSuffix = "-twin"
 // its own trust domain unless that is the default. A twin lacks the apps that would conflict there.
 func withTwins(t testing.TB, st *state.State) *state.State {
 	for i, cluster := range slices.Collect(st.List(intent.KindCluster, "")) {
-		spec := fleettest.CopySpec(cluster.Path, cluster.Spec.(*intent.ClusterSpec))
+		spec := fleettest.CopySpec(cluster.Path, cluster.ClusterSpec())
 		spec.Network, spec.Authorities = fmt.Sprint("twin-", i), nil
 		if spec.TrustDomain != plan.DefaultTrustDomain {
 			spec.TrustDomain = "twin-" + spec.TrustDomain
@@ -110,7 +110,7 @@ func withTwins(t testing.TB, st *state.State) *state.State {
 		st = fleettest.MustTransact(t, st, fleettest.Epoch, intent.Op{Method: intent.Put, Path: twin.Path, Object: twin})
 	}
 	for _, group := range slices.Collect(st.List(intent.KindGroup, "")) {
-		spec := fleettest.CopySpec(group.Path, group.Spec.(*intent.GroupSpec))
+		spec := fleettest.CopySpec(group.Path, group.GroupSpec())
 		for i, p := range spec.Placements {
 			for _, ref := range p.Clusters {
 				if ref.Cluster += twinSuffix; ref.ClusterLabel == "" {
@@ -141,7 +141,7 @@ func TestShopsShareClasses(t *testing.T) {
 func crossedRecords(cluster, other *intent.Object) []*intent.Object {
 	records := []*intent.Object{cluster}
 	for field, value := range reflect.ValueOf(other.Spec).Elem().Fields() {
-		record, spec := *cluster, *cluster.Spec.(*intent.ClusterSpec)
+		record, spec := *cluster, *cluster.ClusterSpec()
 		reflect.ValueOf(&spec).Elem().FieldByIndex(field.Index).Set(value)
 		if record.Spec = &spec; !reflect.DeepEqual(record.Spec, cluster.Spec) {
 			records = append(records, &record)

@@ -32,7 +32,7 @@ func checkExternalService(t testing.TB, st *state.State, resources []resource.Co
 		}
 	}
 	for _, origin := range entry.Origins {
-		o := st.Get(origin).Spec.(*intent.ExternalServiceSpec)
+		o := st.Get(origin).ExternalServiceSpec()
 		for _, rule := range rules {
 			tls := tlsAtPort(rule, uint32(o.Port))
 			switch {

@@ -168,7 +168,7 @@ func ingressRoutes(x *plan.Ingress, g *intent.Gateway) *networking.VirtualServic
 	spec := &networking.VirtualService{}
 	for _, e := range x.Listeners {
 		switch {
-		case e.Port.Protocol.IsHTTP(): // there is only one such port, see [intent.MergeServiceSpecs.Exposures]
+		case e.Port.Protocol.IsHTTP(): // there is only one such port, see [intent.ServiceSpec.Exposures]
 			spec.Http = virtualHostRoutes(x.VirtualHost, &e)
 		case e.IsPassthrough():
 			route := &networking.TLSRoute{Route: routeDestinations(e.Destinations)}

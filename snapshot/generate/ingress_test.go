@@ -99,7 +99,7 @@ func TestKeyStaysInSecret(t *testing.T) {
 	manifests, problems := clusterGolden(t, st, cluster)
 	var service *intent.ServiceSpec
 	for o := range st.List(intent.KindService, "") {
-		service = o.Spec.(*intent.ServiceSpec)
+		service = o.ServiceSpec()
 	}
 	key := service.External.ExternalCerts.ServicePrivateKey
 	if n := strings.Count(manifests, key); n != 1 || strings.Contains(problems, key) {
@@ -128,7 +128,7 @@ func TestExternalTokens(t *testing.T) {
 	for o := range st.List(intent.KindService, "") {
 		service = *o
 	}
-	spec := *service.Spec.(*intent.ServiceSpec)
+	spec := *service.ServiceSpec()
 	spec.JWT = []intent.JWTRule{{Issuer: "https://two.example", JWKSURI: "https://two.example/keys"}, {Issuer: "one", JWKS: `{"keys":[{}]}`}}
 	service.Spec = &spec
 	st = fleettest.MustTransact(t, st, fleettest.Epoch, intent.Op{Method: intent.Put, Path: service.Path, Object: &service})

@@ -52,14 +52,14 @@ func newGeneratedFleet(st *state.State) *generatedFleet {
 	f := &generatedFleet{state: st, objects: map[intent.Path][]resource.Config{}, services: map[intent.Path][]string{}, gateways: map[string]remoteGateway{}}
 	for in := range st.List(intent.KindService, "") {
 		for _, cluster := range st.ServerClusters(in) {
-			domain := st.Get(cluster).Spec.(*intent.ClusterSpec).ClusterDomain
-			name := in.Spec.(*intent.ServiceSpec).ServiceName + "." + st.Namespace(in.Path) + ".svc." + domain
+			domain := st.Get(cluster).ClusterSpec().ClusterDomain
+			name := in.ServiceSpec().ServiceName + "." + st.Namespace(in.Path) + ".svc." + domain
 			f.services[cluster] = append(f.services[cluster], name)
 		}
 	}
 	for cluster := range st.List(intent.KindCluster, "") {
 		f.objects[cluster.Path], _ = clusterObjects(st, cluster)
-		for _, g := range cluster.Spec.(*intent.ClusterSpec).GatewaysOf(intent.EastWest) {
+		for _, g := range cluster.ClusterSpec().GatewaysOf(intent.EastWest) {
 			for _, address := range g.Addresses {
 				f.gateways[address] = remoteGateway{cluster, *g}
 			}
@@ -168,7 +168,7 @@ func (f *generatedFleet) checkKinds(t testing.TB, cluster *intent.Object) {
 	}
 	for i := range resources {
 		if in := f.state.Get(resources[i].Origins[0].Service()); in != nil {
-			checkService(t, in.Spec.(*intent.ServiceSpec), &resources[i])
+			checkService(t, in.ServiceSpec(), &resources[i])
 		}
 	}
 }

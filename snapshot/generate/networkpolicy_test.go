@@ -25,7 +25,7 @@ func TestNetworkPolicyAdmitsIngressGateway(t *testing.T) {
 	spec := fleettest.ServiceSpec(0)
 	spec.Management, spec.Authorization = &intent.Management{SidecarProxy: "no"}, intent.AuthorizeClients
 	op := fleettest.PutOp(t, fleettest.ServicePath(0, 0), spec)
-	op.Object.Spec.(*intent.ServiceSpec).ExternalSupport = true
+	op.Object.ServiceSpec().ExternalSupport = true
 	client := fleettest.ServicePath(0, 0) + "/clients/c"
 	m.MustApply(t, op, fleettest.PutOp(t, client, fleettest.ClientSpec()))
 	m.MustApply(t, fleettest.RemoveOp(client))

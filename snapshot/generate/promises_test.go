@@ -198,12 +198,12 @@ func protocolsOf(st *state.State) []string {
 		out = append(out, string(p))
 	}
 	for o := range st.List(intent.KindService, "") {
-		for _, port := range o.Spec.(*intent.ServiceSpec).AllPorts() {
+		for _, port := range o.ServiceSpec().AllPorts() {
 			add(port.Protocol)
 		}
 	}
 	for o := range st.List(intent.KindExternalService, "") {
-		add(o.Spec.(*intent.ExternalServiceSpec).Protocol)
+		add(o.ExternalServiceSpec().Protocol)
 	}
 	return out
 }

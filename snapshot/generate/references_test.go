@@ -127,7 +127,7 @@ func (f *generatedFleet) checkSelector(cluster *intent.Object, r *resource.Confi
 // isGateway reports whether labels in a namespace select a gateway that the cluster has.
 func (f *generatedFleet) isGateway(cluster *intent.Object, namespace string, labels map[string]string) bool {
 	of := func(g intent.Gateway) bool { return g.Namespace == namespace && maps.Equal(g.Selector, labels) }
-	return slices.ContainsFunc(cluster.Spec.(*intent.ClusterSpec).Gateways, of)
+	return slices.ContainsFunc(cluster.ClusterSpec().Gateways, of)
 }
 
 // checkSecret checks that a Secret exists if its name is that of a generated one. Users
@@ -203,7 +203,7 @@ func (f *generatedFleet) knowsHost(cluster intent.Path, namespace, host string, 
 	if slices.Contains(f.services[cluster], host) {
 		return true
 	}
-	for _, g := range f.state.Get(cluster).Spec.(*intent.ClusterSpec).Gateways {
+	for _, g := range f.state.Get(cluster).ClusterSpec().Gateways {
 		if strings.HasPrefix(host, g.Name+"."+g.Namespace+".svc.") {
 			return true // its own Service
 		}

@@ -59,7 +59,7 @@ func (f *generatedFleet) checkAmbient(t testing.TB, cluster *intent.Object) {
 func checkZtunnelPolicies(t testing.TB, st *state.State, service, cluster *intent.Object) {
 	t.Helper()
 	configs, _ := generate.Configs(plan.Build(st, service, cluster))
-	isClosed := st.Namespace(service.Path) == plan.RootNamespace(cluster.Spec.(*intent.ClusterSpec)) // which is reported
+	isClosed := st.Namespace(service.Path) == plan.RootNamespace(cluster.ClusterSpec()) // which is reported
 	for _, c := range configs {
 		if p, ok := c.Spec.(*security.AuthorizationPolicy); ok && p.Selector != nil && !isGatewayPolicy(p, cluster) {
 			isClosed = isClosed || p.Action == security.AuthorizationPolicy_ALLOW
@@ -75,7 +75,7 @@ func checkZtunnelPolicies(t testing.TB, st *state.State, service, cluster *inten
 
 // isGatewayPolicy reports whether a policy selects an ingress gateway, which is an Envoy in every data plane.
 func isGatewayPolicy(p *security.AuthorizationPolicy, cluster *intent.Object) bool {
-	return slices.ContainsFunc(cluster.Spec.(*intent.ClusterSpec).GatewaysOf(intent.Ingress), func(g *intent.Gateway) bool { return maps.Equal(g.Selector, p.Selector.MatchLabels) })
+	return slices.ContainsFunc(cluster.ClusterSpec().GatewaysOf(intent.Ingress), func(g *intent.Gateway) bool { return maps.Equal(g.Selector, p.Selector.MatchLabels) })
 }
 
 // TestGoldenCasesInAmbientMode checks the rules that always hold, Istio's validation among them, for the
@@ -88,7 +88,7 @@ func TestGoldenCasesInAmbientMode(t *testing.T) {
 				st := fleettest.ReadFleet(t, in)
 				var ops []intent.Op
 				for o := range st.List(intent.KindCluster, "") {
-					spec := *o.Spec.(*intent.ClusterSpec)
+					spec := *o.ClusterSpec()
 					spec.DataPlane = plane
 					ops = append(ops, intent.Op{Method: intent.Put, Path: o.Path, Object: &intent.Object{Metadata: o.Metadata, Spec: &spec}})
 				}

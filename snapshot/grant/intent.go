@@ -17,7 +17,7 @@ type finder func(intent.Path) *intent.Object
 // namespaceOf returns the namespace of the group that a path is in, or "" if it is unknown.
 func (find finder) namespaceOf(p intent.Path) string {
 	if group := find(p.Group()); group != nil {
-		return group.Spec.(*intent.GroupSpec).Namespace
+		return group.GroupSpec().Namespace
 	}
 	return ""
 }
@@ -117,7 +117,7 @@ func (p *project) checkClient(client *intent.Object, find finder, v *field.Viola
 		v.In("group").Check(missing)
 		return
 	}
-	for i, namespace := range client.Spec.(*intent.ClientSpec).Namespaces {
+	for i, namespace := range client.ClientSpec().Namespaces {
 		if group.Project() == p.path || namespace != find.namespaceOf(group) {
 			v.In("namespaces").At(i).Check(p.checkNamespace(namespace))
 		}

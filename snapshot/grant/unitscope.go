@@ -95,7 +95,7 @@ func (s *unitScope) hasAddress(address string) bool {
 	if s.serverAddresses == nil && s.unit.Kind() == intent.KindService {
 		s.serverAddresses = map[string]bool{}
 		for _, server := range st.RecordsOf(st.ServerClusters(s.unit)) {
-			for _, g := range server.Spec.(*intent.ClusterSpec).Gateways {
+			for _, g := range server.ClusterSpec().Gateways {
 				for _, a := range g.Addresses {
 					s.serverAddresses[a] = true
 				}

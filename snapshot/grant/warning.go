@@ -67,7 +67,7 @@ func withdrawnConsentWarnings(st *state.State, project intent.Path) (out []strin
 
 func (p *project) istioWarnings() (out []string) {
 	for cluster := range p.state.List(intent.KindCluster, "") {
-		spec := cluster.Spec.(*intent.ClusterSpec)
+		spec := cluster.ClusterSpec()
 		for _, namespace := range p.Namespaces {
 			hasGateway := slices.ContainsFunc(spec.Gateways, func(g intent.Gateway) bool { return g.Namespace == namespace })
 			if (hasGateway || namespace == plan.RootNamespace(spec)) && p.hasCluster(cluster) {
@@ -83,7 +83,7 @@ func (p *project) overlapWarnings() (out []string) {
 		if o.Path == p.path {
 			continue
 		}
-		other := o.Spec.(*intent.ProjectSpec)
+		other := o.ProjectSpec()
 		var shared []string
 		for _, namespace := range intersect(p.Namespaces, other.Namespaces) {
 			shared = append(shared, "namespace "+namespace)

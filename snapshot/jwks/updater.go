@@ -74,7 +74,7 @@ func (u *Updater) Run(ctx context.Context) error {
 			}
 		}
 		for o := range st.List(intent.KindKeySet, "") {
-			if !isUsed(o.Spec.(*intent.KeySetSpec).URI) { // after an error, the next change tries again
+			if !isUsed(o.KeySetSpec().URI) { // after an error, the next change tries again
 				u.write(ctx, intent.Op{Method: intent.Delete, Path: o.Path, IfMatch: []string{o.Metadata.ResourceVersion}})
 			}
 		}
@@ -127,7 +127,7 @@ func (u *Updater) fetch(ctx context.Context, uri string) (string, error) {
 func (u *Updater) store(ctx context.Context, uri string, old *intent.Object, keys string, err error) bool {
 	op, was := intent.Op{Method: intent.Put, Path: intent.KeySetPath(uri), IfNoneMatch: old == nil}, intent.KeySetSpec{}
 	if old != nil {
-		op.IfMatch, was = []string{old.Metadata.ResourceVersion}, *old.Spec.(*intent.KeySetSpec)
+		op.IfMatch, was = []string{old.Metadata.ResourceVersion}, *old.KeySetSpec()
 	}
 	next := intent.KeySetSpec{URI: uri, JWKS: keys}
 	if err != nil {

@@ -13,7 +13,7 @@ import (
 // more or less than they seem to, or have no effect because of another access point
 // of the same client.
 func accessPointWarnings(st *state.State, service *intent.Object) []plan.Problem {
-	w := &accessPointWarner{state: st, service: service, spec: service.Spec.(*intent.ServiceSpec)}
+	w := &accessPointWarner{state: st, service: service, spec: service.ServiceSpec()}
 	for o := range st.List(intent.KindClient, service.Path) {
 		c := plan.NewClient(st, o)
 		allow, deny := c.SplitByAction()

@@ -27,7 +27,7 @@ func ambientFailoverWarnings(st *state.State, service *intent.Object) []plan.Pro
 	var called []intent.Path
 	for _, cluster := range st.RecordsOf(st.ServerClusters(service)) {
 		runsHere := func(c *intent.Object) bool {
-			return st.IsAppOnCluster(intent.ClientGroup(c), c.Spec.(*intent.ClientSpec).App, cluster)
+			return st.IsAppOnCluster(intent.ClientGroup(c), c.ClientSpec().App, cluster)
 		}
 		if plan.ServedPlane(st, service, cluster).HasZtunnel() && len(visibility.ServersFor(cluster.Path)) > 1 && slices.ContainsFunc(clients, runsHere) {
 			called = append(called, cluster.Path)
@@ -48,7 +48,7 @@ func waypointRouteWarnings(st *state.State, service *intent.Object) clusterWarne
 	const message = "its waypoint gets a VirtualService with subsets, which is alpha in Istio, because an HTTPRoute can't express the routing rules: " +
 		"do without retries, faults, CORS, rewritten prefixes and splits of TCP, and give more specific matches a higher priority"
 	return warnWhere(message, func(cluster *intent.Object) bool {
-		return st.IsAppOnCluster(service.Path.Group(), service.Spec.(*intent.ServiceSpec).App, cluster) &&
+		return st.IsAppOnCluster(service.Path.Group(), service.ServiceSpec().App, cluster) &&
 			plan.ServedPlane(st, service, cluster) == intent.Ambient && !generate.HasHTTPRoutes(diff.Generate(st, services[0], cluster).Plan)
 	})
 }
@@ -58,7 +58,7 @@ func enforcementWarnings(st *state.State, service *intent.Object) clusterWarner 
 	if !st.MayUseAmbient() {
 		return nil
 	}
-	spec, group := service.Spec.(*intent.ServiceSpec), service.Path.Group()
+	spec, group := service.ServiceSpec(), service.Path.Group()
 	return func(cluster *intent.Object) (out []string) {
 		if !st.IsAppOnCluster(group, spec.App, cluster) {
 			return nil
@@ -77,14 +77,14 @@ func enforcementWarnings(st *state.State, service *intent.Object) clusterWarner 
 			out = append(out, "nobody checks the tokens of calls that reach an ambient pod without the waypoint: set authorization to clients, or end the migration soon")
 		}
 		for other := range st.List(intent.KindService, group) {
-			if maySharePods(spec, other.Spec.(*intent.ServiceSpec)) && plan.WaypointOf(st, other, cluster) != "" {
+			if maySharePods(spec, other.ServiceSpec()) && plan.WaypointOf(st, other, cluster) != "" {
 				out = append(out, "pods that also have the label of inbound intent "+other.Path.Name()+" can be called by either service, and the waypoint applies only the policies of the one that is called: give both the same appLabel if there are such pods")
 			}
 		}
 		t := resource.Types[resource.AuthorizationPolicy]
-		for _, namespace := range []string{st.Namespace(group), plan.RootNamespace(cluster.Spec.(*intent.ClusterSpec))} {
+		for _, namespace := range []string{st.Namespace(group), plan.RootNamespace(cluster.ClusterSpec())} {
 			for o := range st.ResourcesIn(t.Group, t.Kind, namespace) {
-				if r, violation := generate.Decode(plan.IstioResource(st, o)); violation == nil && o.Spec.(*intent.IstioResourceSpec).Clusters.Includes(cluster) && appliesToPodsOf(r, spec) {
+				if r, violation := generate.Decode(plan.IstioResource(st, o)); violation == nil && o.IstioResourceSpec().Clusters.Includes(cluster) && appliesToPodsOf(r, spec) {
 					out = append(out, "an AuthorizationPolicy among the Istio resources of namespace "+namespace+" "+seesWaypoint)
 				}
 			}
@@ -126,7 +126,7 @@ func ownPolicyWarnings(st *state.State, unit *intent.Object) clusterWarner {
 	return func(cluster *intent.Object) (out []string) {
 		for _, path := range plan.ClusterUnits(st, cluster.Path) {
 			spec, isService := st.Get(path).Spec.(*intent.ServiceSpec)
-			if !isService || r.Namespace != st.Namespace(path) && r.Namespace != plan.RootNamespace(cluster.Spec.(*intent.ClusterSpec)) {
+			if !isService || r.Namespace != st.Namespace(path) && r.Namespace != plan.RootNamespace(cluster.ClusterSpec()) {
 				continue
 			}
 			switch hasWaypoint := plan.WaypointOf(st, st.Get(path), cluster) != ""; {
@@ -157,7 +157,7 @@ func limitationWarnings(st *state.State, unit *intent.Object) clusterWarner {
 		return nil
 	}
 	return warnWhere(limitation, func(cluster *intent.Object) bool {
-		record, groups := cluster.Spec.(*intent.ClusterSpec), st.GroupsInNamespace(r.Namespace, cluster.Path)
+		record, groups := cluster.ClusterSpec(), st.GroupsInNamespace(r.Namespace, cluster.Path)
 		isDefault := len(groups) == 0 && record.DataPlane.HasZtunnel()
 		if r.Namespace == plan.RootNamespace(record) { // it applies to all namespaces
 			groups = slices.Collect(st.SelectingCluster(cluster.Path))
@@ -168,7 +168,7 @@ func limitationWarnings(st *state.State, unit *intent.Object) clusterWarner {
 
 // sidecarScopeWarnings warns of a group whose ambient pods know more than it asks for.
 func sidecarScopeWarnings(st *state.State, group *intent.Object) clusterWarner {
-	if !st.MayUseAmbient() || !group.Spec.(*intent.GroupSpec).SidecarScope {
+	if !st.MayUseAmbient() || !group.GroupSpec().SidecarScope {
 		return nil
 	}
 	return warnWhere("sidecarScope has no effect on ambient pods: turn it off when the last sidecar is gone", func(cluster *intent.Object) bool {

@@ -10,7 +10,7 @@ func clientPlacementWarnings(st *state.State, service *intent.Object) []plan.Pro
 	var out []plan.Problem
 	for o := range st.List(intent.KindClient, service.Path) {
 		if len(st.ClientClusters(o)) == 0 && !st.IsOutsideClient(o) {
-			app := o.Spec.(*intent.ClientSpec).App
+			app := o.ClientSpec().App
 			out = append(out, plan.NewProblem(o.Path, "its app %s is placed on no registered cluster, so nothing is generated for it: add it to the placements of its group", app))
 		}
 	}
@@ -48,7 +48,7 @@ func missingClientWarnings(st *state.State, service *intent.Object) []plan.Probl
 			out = append(out, plan.Problem{Intent: o.Path, Message: "it has no ALLOW access point, so it may call nothing: declare one, or set its access to all"})
 		}
 	}
-	if isExposed := service.Spec.(*intent.ServiceSpec).ExternalSupport; !isExposed && hasNoClient(st, service) && len(st.ServerClusters(service)) > 0 {
+	if isExposed := service.ServiceSpec().ExternalSupport; !isExposed && hasNoClient(st, service) && len(st.ServerClusters(service)) > 0 {
 		out = append(out, plan.Problem{Intent: service.Path, Message: "no client is declared, so nobody inside the mesh may call it: declare one, or set its authorization to audit or open"})
 	} else if isExposed && st.RestrictsAddresses(service) && len(st.ClientsWithCIDRs(service.Path)) == 0 {
 		out = append(out, plan.Problem{Intent: service.Path, Message: "no client has cidrs, so with external.clientsOnly nobody outside the mesh may call it: declare one, or remove that field"})

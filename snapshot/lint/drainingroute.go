@@ -19,7 +19,7 @@ func drainingRouteWarnings(next *state.State, changes []state.Change) (out []pla
 		if c.Path.Kind() != intent.KindDrainingRoute || c.New == nil {
 			continue
 		}
-		r := c.New.Spec.(*intent.DrainingRouteSpec)
+		r := c.New.DrainingRouteSpec()
 		callers := next.DescribeClusters(withAcknowledgments(next, next.DrainingRouteCallers(r)))
 		for _, service := range next.ServicesOfPods(r.Pods) {
 			if routes := plan.DescribeDrainingRoute(next, c.New, service); len(routes) > 0 && next.IntentsOfService(service)[0] == service {
@@ -46,7 +46,7 @@ func lostRouteWarnings(ctx context.Context, d *diff.Diff) (out []plan.Problem) {
 	}
 	for _, path := range units { // a draining route may lose a former server although its services stay the same
 		if o := old.Get(path); o != nil && o.Kind() == intent.KindDrainingRoute {
-			for _, service := range old.ServicesOfPods(o.Spec.(*intent.DrainingRouteSpec).Pods) {
+			for _, service := range old.ServicesOfPods(o.DrainingRouteSpec().Pods) {
 				units = append(slices.Clip(units), service.Path)
 			}
 		}
@@ -105,7 +105,7 @@ func findLostRoutes(old, next *state.State, was, is *intent.Object, clusters []i
 	parts := plan.ClassesOf(old, was, plan.AllParts).Partition(old, servers)
 	var former []intent.Path
 	for _, o := range old.DrainingRoutes(was) {
-		former = state.UniteClusters(former, old.FormerServers(o.Spec.(*intent.DrainingRouteSpec)))
+		former = state.UniteClusters(former, old.FormerServers(o.DrainingRouteSpec()))
 	}
 	for _, cluster := range former {
 		if next.Get(cluster) != nil {

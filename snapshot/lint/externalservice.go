@@ -10,14 +10,14 @@ func externalServicePlacementWarnings(st *state.State, external *intent.Object) 
 	if len(plan.UnitClusters(st, external)) > 0 {
 		return nil
 	}
-	app := external.Spec.(*intent.ExternalServiceSpec).App
+	app := external.ExternalServiceSpec().App
 	return []plan.Problem{plan.NewProblem(external.Path, "its app %s is placed on no registered cluster, so nothing is generated: add it to the placements of its group", app)}
 }
 
 // egressCallerWarnings warns of an external service whose app the egress gateway can't tell from its neighbors. With a
 // client certificate the calls are refused instead, which each cluster reports.
 func egressCallerWarnings(st *state.State, unit *intent.Object) []plan.Problem {
-	spec, group := unit.Spec.(*intent.ExternalServiceSpec), st.Get(unit.Path.Group()).Spec.(*intent.GroupSpec)
+	spec, group := unit.ExternalServiceSpec(), st.Get(unit.Path.Group()).GroupSpec()
 	if !spec.EgressGateway || spec.AppLabel != "" || group.ServiceAccounts[spec.App] != "" || spec.HasClientCertificate() {
 		return nil
 	}
@@ -26,7 +26,7 @@ func egressCallerWarnings(st *state.State, unit *intent.Object) []plan.Problem {
 
 // ambientNeighborWarnings warns of an external service that changes the calls of other apps, too.
 func ambientNeighborWarnings(st *state.State, unit *intent.Object) clusterWarner {
-	spec := unit.Spec.(*intent.ExternalServiceSpec)
+	spec := unit.ExternalServiceSpec()
 	if !st.MayUseAmbient() || !spec.OriginatesTLS() && !spec.EgressGateway && len(spec.Endpoints) == 0 {
 		return nil
 	}

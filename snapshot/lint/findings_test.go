@@ -128,7 +128,7 @@ func TestRelatedUnitsAreEnough(t *testing.T) {
 		st, cluster := fleettest.Fleet(t, 2).State(), fleettest.ClusterPath(1)
 		for i := range 8 {
 			op := putVirtualService(t, fmt.Sprint("o", i), "", "", 1)
-			r := &op.Object.Spec.(*intent.IstioResourceSpec).Resource
+			r := &op.Object.IstioResourceSpec().Resource
 			r.Kind = rapid.SampledFrom(slices.Sorted(maps.Keys(specs))).Draw(rt, "kind")
 			r.Spec = fmt.Appendf(nil, specs[r.Kind], hosts.Draw(rt, "host"), hosts.Draw(rt, "other"))
 			next, _, err := rules.Apply(st, rules.Command{Kind: rules.Transact, Ops: []intent.Op{op}})

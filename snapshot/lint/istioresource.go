@@ -52,7 +52,7 @@ func sharedAddressWarnings(st *state.State, unit *intent.Object) (out []plan.Pro
 
 // serviceEntryOf returns the ServiceEntry of an Istio resource, or nil, and the namespaces that see it.
 func serviceEntryOf(st *state.State, unit *intent.Object) (entry *networking.ServiceEntry, namespaces []string) {
-	if unit.Spec.(*intent.IstioResourceSpec).Resource.Kind != resource.Types[resource.ServiceEntry].Kind { // decoding is costly
+	if unit.IstioResourceSpec().Resource.Kind != resource.Types[resource.ServiceEntry].Kind { // decoding is costly
 		return nil, nil
 	}
 	r, violation := generate.Decode(plan.IstioResource(st, unit))
@@ -89,12 +89,12 @@ const firstWithoutWasmPlugins = 30
 
 // wasmPluginWarnings warns of a WasmPlugin that istiods get over xDS, and don't use.
 func wasmPluginWarnings(_ *state.State, unit *intent.Object) clusterWarner {
-	spec := unit.Spec.(*intent.IstioResourceSpec)
+	spec := unit.IstioResourceSpec()
 	if spec.Resource.Kind != resource.Types[resource.WasmPlugin].Kind {
 		return nil
 	}
 	return warnWhere("istiod uses a WasmPlugin only if it is in the API server: write a TrafficExtension, or install it with `meshwright install --channel all`", func(cluster *intent.Object) bool {
-		return cluster.Spec.(*intent.ClusterSpec).Delivery != intent.DeliverBundle && plan.ReleaseOf(cluster) >= firstWithoutWasmPlugins
+		return cluster.ClusterSpec().Delivery != intent.DeliverBundle && plan.ReleaseOf(cluster) >= firstWithoutWasmPlugins
 	})
 }
 
@@ -109,7 +109,7 @@ func addresslessEntryWarnings(st *state.State, unit *intent.Object) clusterWarne
 		if p := intent.Protocol(strings.ToUpper(port.Protocol)); !p.IsHTTP() && !p.IsTLS() && p != "UDP" {
 			message := fmt.Sprintf("it gets the calls to port %d of every host, because istiod allocates no address for a ServiceEntry from Meshwright: give it addresses, or write an outbound intent", port.Number)
 			return warnWhere(message, func(cluster *intent.Object) bool {
-				return cluster.Spec.(*intent.ClusterSpec).Delivery != intent.DeliverBundle
+				return cluster.ClusterSpec().Delivery != intent.DeliverBundle
 			})
 		}
 	}

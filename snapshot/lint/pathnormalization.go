@@ -27,7 +27,7 @@ func (w *accessPointWarner) warnOfEncodedPaths(ap *plan.AccessPoint) {
 	type encodingKey struct{}
 	clusters := state.SummarizeClusters(w.state, w.state.Placement(w.service.Path.Group(), w.spec.App), encodingKey{}, func(servers []*intent.Object) (out []intent.Path) {
 		for _, c := range servers {
-			if !c.Spec.(*intent.ClusterSpec).Istio.DecodesSlashes() {
+			if !c.ClusterSpec().Istio.DecodesSlashes() {
 				out = append(out, c.Path)
 			}
 		}

@@ -14,7 +14,7 @@ const maxQuietList = 100
 
 // longListWarnings warns of clients whose trust domains are many, and are not replaced by a pattern.
 func longListWarnings(st *state.State, service *intent.Object) (out []plan.Problem) {
-	if spec := service.Spec.(*intent.ServiceSpec); spec.ExactPrincipals || !spec.HasSidecar() || !intent.RestrictsCallers(service) {
+	if spec := service.ServiceSpec(); spec.ExactPrincipals || !spec.HasSidecar() || !intent.RestrictsCallers(service) {
 		return nil
 	}
 	for client := range st.List(intent.KindClient, service.Path) {
@@ -39,8 +39,8 @@ func unregisteredDomainWarnings(next *state.State, changes []state.Change) (out 
 		if c.Old == nil || c.Path.Kind() != intent.KindCluster {
 			continue
 		}
-		domain := c.Old.Spec.(*intent.ClusterSpec).TrustDomain
-		if c.New != nil && c.New.Spec.(*intent.ClusterSpec).TrustDomain == domain || !next.MayMatchPattern(domain) || next.HasTrustDomain(domain) {
+		domain := c.Old.ClusterSpec().TrustDomain
+		if c.New != nil && c.New.ClusterSpec().TrustDomain == domain || !next.MayMatchPattern(domain) || next.HasTrustDomain(domain) {
 			continue
 		}
 		if !hasPatterns {

@@ -30,7 +30,7 @@ func PublicSuffix(host string) string {
 func publicNameWarnings(st *state.State, service *intent.Object) []plan.Problem {
 	host := st.Host(service)
 	suffix := PublicSuffix(host)
-	if suffix == "" || !service.Spec.(*intent.ServiceSpec).IsInMesh() {
+	if suffix == "" || !service.ServiceSpec().IsInMesh() {
 		return nil
 	}
 	return []plan.Problem{plan.NewProblem(service.Path, "its global name %s is under the public suffix %s. A pod whose proxy does not know the name, such as a revoked client, "+

@@ -17,7 +17,7 @@ func renameWarnings(old, next *state.State, changes []state.Change) (out []plan.
 			continue
 		}
 		host := old.Host(was)
-		services := slices.Collect(next.ServicesSelecting(old.Namespace(c.Path), was.Spec.(*intent.ServiceSpec).AppLabel))
+		services := slices.Collect(next.ServicesSelecting(old.Namespace(c.Path), was.ServiceSpec().AppLabel))
 		services = slices.DeleteFunc(services, func(o *intent.Object) bool { return old.Get(o.Path) != nil })
 		keepsHost := slices.ContainsFunc(services, func(o *intent.Object) bool { return next.Host(o) == host })
 		if len(services) == 0 || keepsHost {

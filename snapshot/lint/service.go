@@ -15,17 +15,17 @@ func unplacedServiceWarnings(st *state.State, service *intent.Object) []plan.Pro
 	if len(st.ServerClusters(service)) > 0 {
 		return nil
 	}
-	app := service.Spec.(*intent.ServiceSpec).App
+	app := service.ServiceSpec().App
 	return []plan.Problem{plan.NewProblem(service.Path, "the service runs on no cluster: add app %s to the placements of its group", app)}
 }
 
 // overlappingSelectorWarnings finds services whose policies affect each other, because they
 // select the same pods.
 func overlappingSelectorWarnings(st *state.State, service *intent.Object) []plan.Problem {
-	spec := service.Spec.(*intent.ServiceSpec)
+	spec := service.ServiceSpec()
 	var out []plan.Problem
 	for other := range st.ServicesWithSamePods(service) {
-		theirs := other.Spec.(*intent.ServiceSpec)
+		theirs := other.ServiceSpec()
 		if !runTogether(st, service, other) || !spec.HasSidecar() || !theirs.HasSidecar() {
 			continue
 		}
@@ -57,7 +57,7 @@ func runTogether(st *state.State, a, b *intent.Object) bool {
 // sidecarlessWarnings finds settings that have no effect without a sidecar, and clients
 // for which every address is accepted.
 func sidecarlessWarnings(st *state.State, service *intent.Object) []plan.Problem {
-	spec := service.Spec.(*intent.ServiceSpec)
+	spec := service.ServiceSpec()
 	if spec.HasSidecar() {
 		return nil
 	}
@@ -77,14 +77,14 @@ func sidecarlessWarnings(st *state.State, service *intent.Object) []plan.Problem
 		}
 	}
 	for client := range st.List(intent.KindClient, service.Path) {
-		for _, cidr := range client.Spec.(*intent.ClientSpec).CIDRs {
+		for _, cidr := range client.ClientSpec().CIDRs {
 			if prefix, err := netip.ParsePrefix(cidr); err == nil && prefix.Bits() == 0 {
 				warn(client.Path, "%s accepts every address, and without a sidecar nothing authenticates callers", cidr)
 			}
 		}
 	}
 	for o := range st.List(intent.KindAccessPoint, service.Path) {
-		ap := o.Spec.(*intent.AccessPointSpec)
+		ap := o.AccessPointSpec()
 		methods, paths := plan.HTTPLimits(ap)
 		if len(methods)+len(paths)+len(ap.Users)+len(ap.When) > 0 {
 			warn(o.Path, "methods, paths, users and when can't be checked without a sidecar: only ports are")

@@ -13,7 +13,7 @@ import (
 // targetPortWarnings warns of policies that may refuse more calls than their intents say, because a
 // port has no targetPort. A service without a mesh needs none: its Service is generated.
 func targetPortWarnings(st *state.State, service *intent.Object) (out []plan.Problem) {
-	spec := service.Spec.(*intent.ServiceSpec)
+	spec := service.ServiceSpec()
 	unknown := plan.PortsWithoutTarget(spec.AllPorts())
 	if len(unknown) == 0 || !spec.IsInMesh() {
 		return nil
@@ -28,7 +28,7 @@ func targetPortWarnings(st *state.State, service *intent.Object) (out []plan.Pro
 		return out
 	}
 	for o := range st.List(intent.KindAccessPoint, service.Path) {
-		ap := o.Spec.(*intent.AccessPointSpec)
+		ap := o.AccessPointSpec()
 		if ap.Action == intent.Deny {
 			if ports := plan.OverdeniedPorts(spec, ap); len(ports) > 0 {
 				out = append(out, plan.NewProblem(o.Path, "it also applies to ports %s, because it is unknown to which ports of the pods the Service leads: give each port its targetPort in the inbound intent", strings.Join(ports, ", ")))
@@ -48,13 +48,13 @@ func targetPortWarnings(st *state.State, service *intent.Object) (out []plan.Pro
 // admitsByPort reports whether the callers of a service are admitted to its own ports only: by a NetworkPolicy,
 // by a policy for some of several ports, or beside another service of the same pods.
 func admitsByPort(st *state.State, service *intent.Object) bool {
-	spec, isRestricted := service.Spec.(*intent.ServiceSpec), intent.RestrictsCallers(service)
+	spec, isRestricted := service.ServiceSpec(), intent.RestrictsCallers(service)
 	exposures, _ := spec.Exposures()
 	if isRestricted && (!spec.HasSidecar() || len(exposures) > 0 && len(exposures) < len(spec.AllPorts())) {
 		return true
 	}
 	for other := range st.ServicesWithSamePods(service) {
-		acceptsPlainText := spec.TLSMode() != intent.TLSMutual && other.Spec.(*intent.ServiceSpec).TLSMode() == intent.TLSMutual
+		acceptsPlainText := spec.TLSMode() != intent.TLSMutual && other.ServiceSpec().TLSMode() == intent.TLSMutual
 		if runTogether(st, service, other) && (isRestricted || intent.RestrictsCallers(other) || acceptsPlainText) {
 			return true
 		}

@@ -31,7 +31,7 @@ func sidecarCallerClusters(st *state.State, service *intent.Object) []intent.Pat
 		}
 	}
 	if st.ExternalHost(service) != "" {
-		add(st.ServerClusters(service), func(c *intent.Object) bool { return c.Spec.(*intent.ClusterSpec).Gateway(intent.Ingress) != nil })
+		add(st.ServerClusters(service), func(c *intent.Object) bool { return c.ClusterSpec().Gateway(intent.Ingress) != nil })
 	}
 	return state.UniteClusters(lists...)
 }
@@ -69,7 +69,7 @@ func podSettingWarnings(st *state.State, service *intent.Object) []plan.Problem 
 // failoverPortWarnings warns of a port whose targetPort is not stated, if callers fail over from the
 // pods of their own cluster. These calls must pass the Kubernetes Service, see [plan.Entry].
 func failoverPortWarnings(st *state.State, service *intent.Object) []plan.Problem {
-	spec := service.Spec.(*intent.ServiceSpec)
+	spec := service.ServiceSpec()
 	ports := plan.PortsWithoutTarget(spec.AllPorts())
 	if len(ports) == 0 || !spec.HasSidecar() || spec.Headless {
 		return nil
@@ -94,7 +94,7 @@ func failoverPortWarnings(st *state.State, service *intent.Object) []plan.Proble
 
 // idleTimeoutWarnings warns of an idle timeout that the service's own sidecars cut short.
 func idleTimeoutWarnings(_ *state.State, service *intent.Object) []plan.Problem {
-	spec := service.Spec.(*intent.ServiceSpec)
+	spec := service.ServiceSpec()
 	if !spec.HasSidecar() || spec.TrafficPolicy == nil {
 		return nil
 	}

@@ -203,7 +203,7 @@ func openPolicies(p *service) []Policy {
 	var limited []intent.Path
 	var theirs []string
 	for _, other := range p.overlapping {
-		if otherSpec := other.Spec.(*intent.ServiceSpec); otherSpec.HasSidecar() && intent.RestrictsCallers(other) {
+		if otherSpec := other.ServiceSpec(); otherSpec.HasSidecar() && intent.RestrictsCallers(other) {
 			limited = append(limited, other.Path)
 			theirs = append(theirs, TargetPorts(otherSpec.AllPorts())...)
 		}

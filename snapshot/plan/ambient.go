@@ -30,7 +30,7 @@ func UsesAmbient(st *state.State, unit, cluster *intent.Object) bool {
 	if !st.MayUseAmbient() {
 		return false
 	}
-	isDefault := cluster.Spec.(*intent.ClusterSpec).DataPlane.HasZtunnel()
+	isDefault := cluster.ClusterSpec().DataPlane.HasZtunnel()
 	switch spec := unit.Spec.(type) {
 	case *intent.GroupSpec:
 		for i := range spec.Placements {
@@ -39,7 +39,7 @@ func UsesAmbient(st *state.State, unit, cluster *intent.Object) bool {
 			}
 		}
 	case *intent.IstioResourceSpec:
-		return IsForZtunnel(spec.Resource.Kind) && (isDefault || st.Get(unit.Path.Group()).Spec.(*intent.GroupSpec).DataPlane.HasZtunnel())
+		return IsForZtunnel(spec.Resource.Kind) && (isDefault || st.Get(unit.Path.Group()).GroupSpec().DataPlane.HasZtunnel())
 	case *intent.GeneratorResultSpec:
 		return isDefault && slices.ContainsFunc(GeneratedObjects(unit), func(o RawObject) bool { return IsForZtunnel(o.Object.Kind) })
 	}
@@ -57,7 +57,7 @@ func ValidateAmbient(st *state.State, unit, cluster *intent.Object) error {
 	switch {
 	case !UsesAmbient(st, unit, cluster):
 	case unit.Kind() == intent.KindGeneratorResult: // a generator's objects must not prevent a write
-	case cluster.Spec.(*intent.ClusterSpec).Delivery == intent.DeliverXDS:
+	case cluster.ClusterSpec().Delivery == intent.DeliverXDS:
 		return intent.Errorf(intent.Invalid, "cluster %s would have ambient pods and delivery xds, but istiod reads the policies for ztunnel from the API server only: set its delivery to both or bundle", name)
 	case ReleaseOf(cluster) < firstAmbientRelease:
 		return intent.Errorf(intent.Invalid, "cluster %s would have ambient pods, which need Istio 1.%d: upgrade it, and correct its istio.version", name, firstAmbientRelease)
@@ -67,13 +67,13 @@ func ValidateAmbient(st *state.State, unit, cluster *intent.Object) error {
 
 // ClientPlane returns the data plane of a client's app on a cluster.
 func ClientPlane(st *state.State, client, cluster *intent.Object) intent.DataPlane {
-	return st.DataPlane(intent.ClientGroup(client), client.Spec.(*intent.ClientSpec).App, cluster)
+	return st.DataPlane(intent.ClientGroup(client), client.ClientSpec().App, cluster)
 }
 
 // ServedPlane returns the data plane for which a service is configured on one of its clusters. Pods with
 // sidecars count as mixed if ambient clients run beside them: these need a waypoint for their routes.
 func ServedPlane(st *state.State, svc, cluster *intent.Object) intent.DataPlane {
-	spec := svc.Spec.(*intent.ServiceSpec)
+	spec := svc.ServiceSpec()
 	if !st.MayUseAmbient() || !spec.HasSidecar() {
 		return intent.Sidecar
 	}
@@ -88,7 +88,7 @@ func ServedPlane(st *state.State, svc, cluster *intent.Object) intent.DataPlane 
 func HasAmbientClient(st *state.State, svc, cluster *intent.Object) bool {
 	for _, in := range st.IntentsOfService(svc) {
 		for c := range st.List(intent.KindClient, in.Path) {
-			if ClientPlane(st, c, cluster).HasZtunnel() && st.IsAppOnCluster(intent.ClientGroup(c), c.Spec.(*intent.ClientSpec).App, cluster) {
+			if ClientPlane(st, c, cluster).HasZtunnel() && st.IsAppOnCluster(intent.ClientGroup(c), c.ClientSpec().App, cluster) {
 				return true
 			}
 		}
@@ -136,7 +136,7 @@ func planAmbient(p *service, out *report) {
 // RemoteCallRejection returns why ambient mode prevents a client on a cluster from calling a service that
 // runs only on other clusters. It returns "" for all other calls.
 func RemoteCallRejection(st *state.State, svc, cluster *intent.Object, clientPlane intent.DataPlane) string {
-	spec, servers := svc.Spec.(*intent.ServiceSpec), st.Visibility(svc).ServersFor(cluster.Path)
+	spec, servers := svc.ServiceSpec(), st.Visibility(svc).ServersFor(cluster.Path)
 	_, isLocal := slices.BinarySearch(servers, cluster.Path)
 	if isLocal || len(servers) == 0 || !spec.HasSidecar() {
 		return ""

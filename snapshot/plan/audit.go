@@ -38,7 +38,7 @@ func auditPolicies(p *service, x *Ingress, out *report) []Policy {
 func unauditedPorts(p *service) []string {
 	ports, audited := allOpenPorts(p), []string{}
 	for _, in := range p.podServices() {
-		if spec := in.Spec.(*intent.ServiceSpec); spec.IsAudited() {
+		if spec := in.ServiceSpec(); spec.IsAudited() {
 			audited = append(audited, TargetPorts(spec.AllPorts())...)
 		} else {
 			ports = append(ports, TargetPorts(spec.AllPorts())...)
@@ -51,6 +51,6 @@ func unauditedPorts(p *service) []string {
 // has the verdicts of all.
 func logsAudit(p *service) bool {
 	return p.spec.IsAudited() && !slices.ContainsFunc(p.overlapping, func(o *intent.Object) bool {
-		return o.Spec.(*intent.ServiceSpec).IsAudited() && o.Path < p.intent.Path
+		return o.ServiceSpec().IsAudited() && o.Path < p.intent.Path
 	})
 }

@@ -324,7 +324,7 @@ func (r *HTTPRoute) matchesOf(caller Caller, port int) (match []RouteMatch, canM
 // ConnectionSplit returns how routing rules divide the connections to the ports of a service on
 // which proxies don't parse HTTP, or nil if they don't.
 func ConnectionSplit(st *state.State, svc *intent.Object) []routing.Split {
-	if !slices.ContainsFunc(svc.Spec.(*intent.ServiceSpec).AllPorts(), func(port intent.ServicePort) bool { return !port.Protocol.IsHTTP() }) {
+	if !slices.ContainsFunc(svc.ServiceSpec().AllPorts(), func(port intent.ServicePort) bool { return !port.Protocol.IsHTTP() }) {
 		return nil
 	}
 	return connectionRule(RoutingRules(st, st.IntentsOfService(svc))).Spec.Split

@@ -105,8 +105,8 @@ func selectorsOf(st *state.State, cluster *intent.Object) (t classKey) {
 }
 
 func groupClasses(st *state.State, group *intent.Object) ClassFunc {
-	namespace := group.Spec.(*intent.GroupSpec).Namespace
-	if !slices.ContainsFunc(group.Spec.(*intent.GroupSpec).Placements, func(p intent.Placement) bool { return !p.ClusterSelector().IsSingle() }) {
+	namespace := group.GroupSpec().Namespace
+	if !slices.ContainsFunc(group.GroupSpec().Placements, func(p intent.Placement) bool { return !p.ClusterSelector().IsSingle() }) {
 		return OwnClass
 	}
 	if st.HasSidecarScope(namespace) || st.MayUseAmbient() { // Sidecars and waypoints follow from other units
@@ -135,7 +135,7 @@ func groupClasses(st *state.State, group *intent.Object) ClassFunc {
 
 // scopeValues returns the traits of a cluster that decide which instances are in the scope of its callers.
 func scopeValues(st *state.State, cluster *intent.Object) string {
-	spec := cluster.Spec.(*intent.ClusterSpec)
+	spec := cluster.ClusterSpec()
 	t := classKey(nil).addText(spec.Region).addText(spec.Zone)
 	for _, key := range slices.Sorted(maps.Keys(cluster.Metadata.Labels)) {
 		for range st.ServicesScopedByLabel(key) {
@@ -157,12 +157,12 @@ func externalServiceClasses(st *state.State, external *intent.Object) ClassFunc 
 		if placements.add(st.ExternalServiceClusters(other)); len(placements) > maxRelated {
 			return OwnClass
 		}
-		hasGateway = hasGateway || other.Spec.(*intent.ExternalServiceSpec).EgressGateway
+		hasGateway = hasGateway || other.ExternalServiceSpec().EgressGateway
 	}
 	return func(cluster *intent.Object) ClusterClass {
 		t := newClassKey(make(classKey, 0, 256), cluster).addPlacements(placements, cluster)
 		if hasGateway { // the gateway's policy names the callers
-			t = t.addGateways(cluster).addText(cluster.Spec.(*intent.ClusterSpec).TrustDomain)
+			t = t.addGateways(cluster).addText(cluster.ClusterSpec().TrustDomain)
 		}
 		return t.class()
 	}
@@ -199,14 +199,14 @@ func serviceIntentClasses(st *state.State, svc *intent.Object, parts Parts) Clas
 		hasAmbientApp = hasAmbientApp || st.DataPlane(group, app, &intent.Object{Spec: &intent.ClusterSpec{}}).HasZtunnel()
 	}
 	for _, in := range related {
-		spec := in.Spec.(*intent.ServiceSpec)
+		spec := in.ServiceSpec()
 		s := relatedService{servers: st.ServerClusters(in), scope: st.Visibility(in).Scope(), isExposed: spec.ExternalSupport}
 		hasPeers := s.scope != intent.ScopeDefault && s.scope != intent.ScopeCluster
 		listsPeers := parts.Has(RoutingPart) || s.isExposed // policies list the ingress gateways of the other servers
 		s.isUnique = !isComplete || hasPeers && listsPeers
 		addApp(in.Path.Group(), spec.App)
 		for client := range st.List(intent.KindClient, in.Path) {
-			addApp(intent.ClientGroup(client), client.Spec.(*intent.ClientSpec).App)
+			addApp(intent.ClientGroup(client), client.ClientSpec().App)
 		}
 		for o := range st.VirtualServicesOf(in) {
 			placements.add(UnitClusters(st, o))
@@ -214,7 +214,7 @@ func serviceIntentClasses(st *state.State, svc *intent.Object, parts Parts) Clas
 		}
 		placements.addConflicts(st, in)
 		for _, o := range st.DrainingRoutes(in) {
-			placements.add(o.Spec.(*intent.DrainingRouteSpec).Servers)
+			placements.add(o.DrainingRouteSpec().Servers)
 		}
 		services = append(services, s)
 	}
@@ -237,7 +237,7 @@ const minCachedClusters = 100
 
 func serviceClasses(services []relatedService, placements placementList, hasAmbientApp bool) ClassFunc {
 	return func(cluster *intent.Object) ClusterClass {
-		spec := cluster.Spec.(*intent.ClusterSpec)
+		spec := cluster.ClusterSpec()
 		t := newClassKey(make(classKey, 0, 256), cluster).addPlacements(placements, cluster)
 		serves, namesTrustDomain := false, hasAmbientApp || spec.DataPlane.HasZtunnel()
 		for _, s := range services {
@@ -289,7 +289,7 @@ func relatedServices(st *state.State, svc *intent.Object, relations ...relation)
 func calledWith(st *state.State, svc *intent.Object, add func(*intent.Object) bool) {
 	st.ServicesWithSameName(svc)(add)
 	for rule := range st.RoutingRules(svc.Path) {
-		if target := rule.Spec.(*intent.RoutingRuleSpec).MirrorTarget(rule.Path); target != "" {
+		if target := rule.RoutingRuleSpec().MirrorTarget(rule.Path); target != "" {
 			add(st.Get(target))
 		}
 	}
@@ -327,7 +327,7 @@ type classKey []byte
 // newClassKey appends the facts on which all units depend. The trust domain is not among them, because
 // sidecars know their own.
 func newClassKey(t classKey, cluster *intent.Object) classKey {
-	spec, families := cluster.Spec.(*intent.ClusterSpec), clusterIPFamilies(cluster)
+	spec, families := cluster.ClusterSpec(), clusterIPFamilies(cluster)
 	var istio intent.IstioInstall
 	if spec.Istio != nil {
 		istio = *spec.Istio
@@ -340,7 +340,7 @@ func newClassKey(t classKey, cluster *intent.Object) classKey {
 
 // addGateways appends the cluster's gateways. Only other clusters need their addresses.
 func (t classKey) addGateways(cluster *intent.Object) classKey {
-	gateways := cluster.Spec.(*intent.ClusterSpec).Gateways
+	gateways := cluster.ClusterSpec().Gateways
 	t = t.addNumber(len(gateways))
 	for i := range gateways {
 		g := &gateways[i]

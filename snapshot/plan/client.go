@@ -27,14 +27,14 @@ type AccessPoint struct {
 
 // NewClient reads a client and its access points.
 func NewClient(st *state.State, o *intent.Object) Client {
-	c := Client{Path: o.Path, Spec: o.Spec.(*intent.ClientSpec)}
+	c := Client{Path: o.Path, Spec: o.ClientSpec()}
 	c.Namespaces = st.ClientNamespaces(o)
 	c.ServiceAccount = c.Spec.ServiceAccount
 	if c.ServiceAccount == "" {
 		c.ServiceAccount = serviceAccountOf(st, intent.ClientGroup(o), c.Spec.App)
 	}
 	for ap := range st.List(intent.KindAccessPoint, o.Path) {
-		c.AccessPoints = append(c.AccessPoints, AccessPoint{ap.Path, ap.Spec.(*intent.AccessPointSpec)})
+		c.AccessPoints = append(c.AccessPoints, AccessPoint{ap.Path, ap.AccessPointSpec()})
 	}
 	return c
 }
@@ -70,7 +70,7 @@ func accessPointPaths(points []AccessPoint) []intent.Path {
 // serviceAccountOf returns the service account of a group's app, or "".
 func serviceAccountOf(st *state.State, group intent.Path, app string) string {
 	if g := st.Get(group); g != nil {
-		return g.Spec.(*intent.GroupSpec).ServiceAccounts[app]
+		return g.GroupSpec().ServiceAccounts[app]
 	}
 	return ""
 }

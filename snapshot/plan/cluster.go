@@ -13,7 +13,7 @@ type Cluster struct {
 }
 
 func newCluster(record *intent.Object) Cluster {
-	return Cluster{record.Spec.(*intent.ClusterSpec), record}
+	return Cluster{record.ClusterSpec(), record}
 }
 
 // ServiceDomain returns the suffix of the host names of a namespace's services, such as
@@ -25,7 +25,7 @@ func (c *Cluster) ServiceDomain(namespace string) string {
 // ReleaseOf returns the minor Istio release, 1.x, that a cluster runs. A cluster
 // whose record names no release is taken to run the newest.
 func ReleaseOf(cluster *intent.Object) int {
-	if minor, isStated := cluster.Spec.(*intent.ClusterSpec).Istio.MinorRelease(); isStated {
+	if minor, isStated := cluster.ClusterSpec().Istio.MinorRelease(); isStated {
 		return minor
 	}
 	return math.MaxInt
@@ -55,7 +55,7 @@ func localityName(record *intent.ClusterSpec, subzone string) string {
 
 // HasEastWestGateway reports whether a cluster has an east-west gateway.
 func HasEastWestGateway(cluster *intent.Object) bool {
-	return cluster.Spec.(*intent.ClusterSpec).Gateway(intent.EastWest) != nil
+	return cluster.ClusterSpec().Gateway(intent.EastWest) != nil
 }
 
 // DefaultTLSPort is the port on which east-west gateways listen by default.

@@ -25,13 +25,13 @@ type DNSRecord struct {
 func DNSRecords(st *state.State, host string) (records []DNSRecord, omitted []string) {
 	var addresses []string
 	for svc := range st.ServicesWithExternalHost(host) {
-		spec := svc.Spec.(*intent.ServiceSpec)
+		spec := svc.ServiceSpec()
 		if !spec.IsInMesh() {
 			continue // no ingress gateway leads to it
 		}
 		for _, path := range st.ServerClusters(svc) {
 			cluster := st.Get(path)
-			p := &service{Service: Service{IsLocal: true}, state: st, intent: svc, spec: spec, cluster: cluster, clusterSpec: cluster.Spec.(*intent.ClusterSpec)}
+			p := &service{Service: Service{IsLocal: true}, state: st, intent: svc, spec: spec, cluster: cluster, clusterSpec: cluster.ClusterSpec()}
 			zone := p.clusterSpec.DNS
 			if zone == nil || !zone.IsRFC2136() || !zone.Contains(host) {
 				continue
@@ -123,7 +123,7 @@ func sharesZone(p *service) bool {
 		clusters = append(clusters, p.state.ServerClusters(in)...)
 	}
 	return slices.ContainsFunc(clusters, func(path intent.Path) bool {
-		other := p.state.Get(path).Spec.(*intent.ClusterSpec)
+		other := p.state.Get(path).ClusterSpec()
 		return path != p.cluster.Path && other.DNS != nil && *other.DNS == *p.clusterSpec.DNS &&
 			len(other.GatewaysOf(intent.Ingress)) > 0
 	})

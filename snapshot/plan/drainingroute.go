@@ -24,7 +24,7 @@ type retainedNames struct {
 func findRetainedNames(st *state.State, svc *intent.Object, drainingRoutes []*intent.Object) (out retainedNames) {
 	for _, o := range drainingRoutes {
 		spec := intent.MergeServiceSpecs(st.IntentsOfService(svc))
-		for _, s := range o.Spec.(*intent.DrainingRouteSpec).Services {
+		for _, s := range o.DrainingRouteSpec().Services {
 			if s.Name != spec.ServiceName {
 				continue
 			}
@@ -67,7 +67,7 @@ func findRetainedEntries(p *service) (out []Entry) {
 // retainedHosts returns all former global names by which calls may reach the pods of a service.
 func retainedHosts(st *state.State, svc *intent.Object) (hosts []string) {
 	for _, o := range st.DrainingRoutes(svc) {
-		for _, s := range o.Spec.(*intent.DrainingRouteSpec).Services {
+		for _, s := range o.DrainingRouteSpec().Services {
 			if s.Host != "" {
 				hosts = append(hosts, s.Host)
 			}
@@ -86,7 +86,7 @@ type RetainedInbound struct {
 // planDrainingRoute returns the services of a draining route on one of its former servers. If several draining routes have
 // the cluster, they belong to the first.
 func planDrainingRoute(st *state.State, route, cluster *intent.Object) (out []RetainedInbound) {
-	services := st.ServicesOfPods(route.Spec.(*intent.DrainingRouteSpec).Pods)
+	services := st.ServicesOfPods(route.DrainingRouteSpec().Pods)
 	if drainingRouteOn(st, services[0], cluster) != route {
 		return nil
 	}
@@ -109,7 +109,7 @@ func IsRetainedOn(st *state.State, svc, cluster *intent.Object) bool {
 // drainingRouteOn returns the draining route that keeps a service on a cluster where its app does not run, or nil.
 func drainingRouteOn(st *state.State, svc, cluster *intent.Object) *intent.Object {
 	for _, o := range st.DrainingRoutes(svc) {
-		r := o.Spec.(*intent.DrainingRouteSpec)
+		r := o.DrainingRouteSpec()
 		if _, isServer := slices.BinarySearch(r.Servers, cluster.Path); isServer {
 			if !canRetainServer(st, r.Pods, cluster) {
 				return nil
@@ -124,14 +124,14 @@ func drainingRouteOn(st *state.State, svc, cluster *intent.Object) *intent.Objec
 // clusters. The pods must get all policies that they have where the app runs, and the callers on the cluster
 // itself must be able to follow the app.
 func canRetainServer(st *state.State, pods intent.AppPods, cluster *intent.Object) bool {
-	record, services := cluster.Spec.(*intent.ClusterSpec), st.ServicesOfPods(pods)
+	record, services := cluster.ClusterSpec(), st.ServicesOfPods(pods)
 	gateway := record.Gateway(intent.EastWest)
 	if gateway == nil || pods.Namespace == RootNamespace(record) || len(services) < len(slices.Collect(st.ServicesSelecting(pods.Namespace, pods.AppLabel))) {
 		return false
 	}
 	hasScope := false
 	for _, svc := range services {
-		spec := svc.Spec.(*intent.ServiceSpec)
+		spec := svc.ServiceSpec()
 		if !spec.HasSidecar() || ServedPlane(st, svc, cluster).HasZtunnel() || namesake(st, svc, cluster) != "" ||
 			st.Host(svc) == spec.ServiceName+"."+pods.Namespace+".svc."+record.ClusterDomain {
 			return false
@@ -158,7 +158,7 @@ var rawPolicyKinds = map[string]string{
 // draining routes.
 func lacksRawPolicy(st *state.State, servers []intent.Path, other *intent.Object, namespaces ...string) bool {
 	for _, server := range st.RecordsOf(servers) {
-		if root := RootNamespace(server.Spec.(*intent.ClusterSpec)); !slices.Contains(namespaces, root) {
+		if root := RootNamespace(server.ClusterSpec()); !slices.Contains(namespaces, root) {
 			namespaces = append(namespaces, root)
 		}
 		for result := range st.GeneratorResults(server.Path) {
@@ -183,7 +183,7 @@ func lacksRawPolicy(st *state.State, servers []intent.Path, other *intent.Object
 
 // DescribeDrainingRoute names the routes that a draining route keeps for the service of a service intent.
 func DescribeDrainingRoute(st *state.State, route, svc *intent.Object) (routes []string) {
-	r, names := route.Spec.(*intent.DrainingRouteSpec), findRetainedNames(st, svc, []*intent.Object{route})
+	r, names := route.DrainingRouteSpec(), findRetainedNames(st, svc, []*intent.Object{route})
 	for _, host := range names.hosts {
 		routes = append(routes, "name "+host)
 	}

@@ -115,7 +115,7 @@ func remoteEndpoint(p *service, cluster *intent.Object, out *report) (Endpoint, 
 	if g == nil {
 		return Endpoint{}, false
 	}
-	path, record := cluster.Path, cluster.Spec.(*intent.ClusterSpec)
+	path, record := cluster.Path, cluster.ClusterSpec()
 	s := Endpoint{Cluster: path, Gateway: g, Port: TLSPort(g), Network: record.Network, Weight: 1}
 	if s.Addresses = dialableAddresses(p, path, g, out); len(s.Addresses) == 0 {
 		return Endpoint{}, false
@@ -132,7 +132,7 @@ func remoteEndpoint(p *service, cluster *intent.Object, out *report) (Endpoint, 
 
 // remoteGateway returns a gateway of another cluster that has addresses, or nil.
 func remoteGateway(p *service, cluster *intent.Object, r intent.GatewayRole, out *report) *intent.Gateway {
-	for _, g := range cluster.Spec.(*intent.ClusterSpec).GatewaysOf(r) {
+	for _, g := range cluster.ClusterSpec().GatewaysOf(r) {
 		if len(g.Addresses) > 0 {
 			return g
 		}
@@ -151,7 +151,7 @@ func checkLocalityOrder(p *service, out *report) {
 		return
 	}
 	for _, s := range p.Endpoints {
-		other := p.state.Get(s.Cluster).Spec.(*intent.ClusterSpec)
+		other := p.state.Get(s.Cluster).ClusterSpec()
 		switch {
 		case s.IsLocal():
 		case p.clusterSpec.Region == "":

@@ -145,12 +145,12 @@ func (p *service) hasSpanningIngress() bool {
 		return false
 	}
 	needsSecret := slices.ContainsFunc(p.intents, func(in *intent.Object) bool {
-		certs := in.Spec.(*intent.ServiceSpec).Certificates()
+		certs := in.ServiceSpec().Certificates()
 		return certs != nil && certs.CredentialName == ""
 	})
 	return !slices.ContainsFunc(p.servers, func(path intent.Path) bool {
 		cluster := p.state.Get(path)
-		spec := cluster.Spec.(*intent.ClusterSpec)
+		spec := cluster.ClusterSpec()
 		return spec.Gateway(intent.Ingress) == nil || needsSecret && spec.Delivery == intent.DeliverXDS ||
 			p.Namespace == RootNamespace(spec) || ServedPlane(p.state, p.intent, cluster).HasZtunnel()
 	})

@@ -20,7 +20,7 @@ type Group struct {
 }
 
 func planGroup(st *state.State, group, cluster *intent.Object, out *report) *Group {
-	g := &Group{Namespace: group.Spec.(*intent.GroupSpec).Namespace}
+	g := &Group{Namespace: group.GroupSpec().Namespace}
 	g.OwnsNamespace = st.NamespaceOwner(g.Namespace, cluster.Path) == group.Path
 	first := st.SidecarScopeGroup(g.Namespace, cluster.Path)
 	if first != nil && first.Path == group.Path {

@@ -46,7 +46,7 @@ func identities(domains, namespaces []string, account string) []Identity {
 func trustDomains(st *state.State, clusters []intent.Path) []string {
 	var out []string
 	for _, c := range clusters {
-		out = append(out, st.Get(c).Spec.(*intent.ClusterSpec).TrustDomain)
+		out = append(out, st.Get(c).ClusterSpec().TrustDomain)
 	}
 	return sorted.Unique(out)
 }
@@ -63,7 +63,7 @@ func (p *service) ownTrustDomain() string {
 // allowsPatterns reports whether patterns may replace the trust domains of a client. Without a service
 // account its principals end with a wildcard, and Istio allows only one.
 func allowsPatterns(st *state.State, c *Client) bool {
-	spec := st.Get(c.Path.Service()).Spec.(*intent.ServiceSpec)
+	spec := st.Get(c.Path.Service()).ServiceSpec()
 	return c.ServiceAccount != "" && spec.HasSidecar() && !spec.ExactPrincipals
 }
 

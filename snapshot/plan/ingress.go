@@ -91,7 +91,7 @@ func planIngressRoutes(p *service, out *report) *Ingress {
 			x.Listeners[i].Destinations = connectionRoutes(p, from, l.Port, nil)[0].Destinations
 		}
 	}
-	group := p.state.Get(p.intent.Path.Group()).Spec.(*intent.GroupSpec)
+	group := p.state.Get(p.intent.Path.Group()).GroupSpec()
 	x.AllowsGatewayAPI = group.GatewayAPI && p.clusterSpec.Delivery != intent.DeliverXDS && !x.IsMutual &&
 		(x.VirtualHost == nil || !x.VirtualHost.Server.HasSeveralHosts) && !slices.ContainsFunc(x.Listeners, func(l Listener) bool { return l.IsClosed })
 	return x

@@ -34,7 +34,7 @@ func planInstances(p *service, out *report) (instances []Instance) {
 		}
 		instance := Instance{Cluster: endpoint.Cluster, Addresses: virtualAddresses(p.state.InstanceVIP(p.Host), p.IPFamilies)}
 		if account != "" {
-			domain := p.state.Get(endpoint.Cluster).Spec.(*intent.ClusterSpec).TrustDomain
+			domain := p.state.Get(endpoint.Cluster).ClusterSpec().TrustDomain
 			instance.Identities = []Identity{{domain, p.Namespace, account}}
 		}
 		for _, c := range p.Callers {

@@ -17,7 +17,7 @@ type IPFamilies struct {
 // clusterIPFamilies returns the families that a cluster's record states, else those of its
 // gateways' addresses.
 func clusterIPFamilies(cluster *intent.Object) IPFamilies {
-	spec := cluster.Spec.(*intent.ClusterSpec)
+	spec := cluster.ClusterSpec()
 	if len(spec.IPFamilies) > 0 {
 		return IPFamilies{
 			V4: slices.Contains(spec.IPFamilies, intent.IPv4), V6: slices.Contains(spec.IPFamilies, intent.IPv6), IsStated: true,

@@ -33,7 +33,7 @@ func planMutualTLS(p *service, out *report) *MutualTLS {
 	m := &MutualTLS{}
 	var closed, open []string
 	for _, o := range p.podServices() {
-		spec := o.Spec.(*intent.ServiceSpec)
+		spec := o.ServiceSpec()
 		if !spec.HasSidecar() {
 			continue
 		}

@@ -88,9 +88,9 @@ func unprotectedPorts(p *service) (others []intent.Path, ports []intent.ServiceP
 	var theirs []intent.ServicePort
 	for _, other := range p.overlapping {
 		if hasNetworkPolicy(other) {
-			guarded = append(guarded, other.Spec.(*intent.ServiceSpec).AllPorts()...)
+			guarded = append(guarded, other.ServiceSpec().AllPorts()...)
 		} else {
-			theirs = append(theirs, other.Spec.(*intent.ServiceSpec).AllPorts()...)
+			theirs = append(theirs, other.ServiceSpec().AllPorts()...)
 			others = append(others, other.Path)
 		}
 	}
@@ -100,7 +100,7 @@ func unprotectedPorts(p *service) (others []intent.Path, ports []intent.ServiceP
 // hasNetworkPolicy reports whether a service has a NetworkPolicy on the clusters where it
 // runs.
 func hasNetworkPolicy(svc *intent.Object) bool {
-	spec := svc.Spec.(*intent.ServiceSpec)
+	spec := svc.ServiceSpec()
 	return !spec.HasSidecar() && !spec.IsAudited() && (!spec.IsInMesh() || intent.RestrictsCallers(svc))
 }
 

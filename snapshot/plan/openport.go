@@ -12,7 +12,7 @@ import (
 // the pods: only their own authorization opens them.
 func openPorts(p *service, svc *intent.Object, out *report) []string {
 	var ports []string
-	for _, port := range svc.Spec.(*intent.ServiceSpec).OpenPorts {
+	for _, port := range svc.ServiceSpec().OpenPorts {
 		ports = append(ports, strconv.Itoa(port))
 	}
 	if ports = sorted.Unique(ports); len(ports) == 0 {

@@ -75,10 +75,10 @@ func (e *ExternalService) HasCredentials() bool {
 }
 
 func newExternalService(st *state.State, unit, cluster *intent.Object) *ExternalService {
-	e := &ExternalService{Namespace: st.Namespace(unit.Path), Host: unit.Spec.(*intent.ExternalServiceSpec).ExternalServiceName}
+	e := &ExternalService{Namespace: st.Namespace(unit.Path), Host: unit.ExternalServiceSpec().ExternalServiceName}
 	for other := range st.ExternalServicesWithSameHost(unit) {
 		if Concerns(st, other, cluster) && (other.Path == unit.Path || !st.IsLeftOut(other, state.WholeIntent, cluster.Path)) {
-			spec := other.Spec.(*intent.ExternalServiceSpec)
+			spec := other.ExternalServiceSpec()
 			e.Outbounds = append(e.Outbounds, Outbound{sourceOf(other), spec, serviceAccountOf(st, other.Path.Group(), spec.App)})
 		}
 	}
@@ -91,7 +91,7 @@ func newExternalService(st *state.State, unit, cluster *intent.Object) *External
 // planExternalService plans how apps call a service outside the mesh: directly from their
 // sidecars, or through the cluster's egress gateway.
 func planExternalService(st *state.State, unit, cluster *intent.Object, out *report) *ExternalService {
-	e, record := newExternalService(st, unit, cluster), cluster.Spec.(*intent.ClusterSpec)
+	e, record := newExternalService(st, unit, cluster), cluster.ClusterSpec()
 	spec := e.Own.Spec
 	e.Addresses = e.addresses(st, cluster)
 	if reason := ExternalCallRejection(st, unit, cluster); reason != "" {
@@ -146,7 +146,7 @@ func (o *Outbound) gatewayRejection() string {
 
 // CredentialRejection returns why the app of an external service can't use its credentials, or "".
 func CredentialRejection(st *state.State, unit *intent.Object) string {
-	spec := unit.Spec.(*intent.ExternalServiceSpec)
+	spec := unit.ExternalServiceSpec()
 	if !spec.EgressGateway {
 		return ""
 	}
@@ -161,7 +161,7 @@ func ExternalCallRejection(st *state.State, unit, cluster *intent.Object) string
 		return ""
 	}
 	for other := range st.ExternalServicesWithSameHost(unit) {
-		spec := other.Spec.(*intent.ExternalServiceSpec)
+		spec := other.ExternalServiceSpec()
 		isDelivered := Concerns(st, other, cluster) && !st.IsLeftOut(other, state.WholeIntent, cluster.Path)
 		needsSidecar := spec.EgressGateway || spec.OriginatesTLS()
 		if isDelivered && needsSidecar && st.DataPlane(other.Path.Group(), spec.App, cluster).HasZtunnel() {
@@ -175,7 +175,7 @@ func ExternalCallRejection(st *state.State, unit, cluster *intent.Object) string
 // EgressGateway returns the egress gateway through which calls of an external service leave a cluster, or nil if
 // they leave it directly. canLeave is false if the gateway is missing, so that the calls fail.
 func EgressGateway(unit, cluster *intent.Object) (gateway *intent.Gateway, canLeave bool) {
-	if !unit.Spec.(*intent.ExternalServiceSpec).EgressGateway {
+	if !unit.ExternalServiceSpec().EgressGateway {
 		return nil, true
 	}
 	gateway = findEgressGateway(unit, cluster, nil)
@@ -184,7 +184,7 @@ func EgressGateway(unit, cluster *intent.Object) (gateway *intent.Gateway, canLe
 
 // findEgressGateway returns the cluster's egress gateway, or reports why there is none.
 func findEgressGateway(o, cluster *intent.Object, out *report) *intent.Gateway {
-	g := cluster.Spec.(*intent.ClusterSpec).Gateway(intent.Egress)
+	g := cluster.ClusterSpec().Gateway(intent.Egress)
 	switch {
 	case g == nil:
 		out.problem(o.Path, "this cluster has no egress gateway, so calls can't leave it: add one to its gateways")

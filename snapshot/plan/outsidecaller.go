@@ -35,9 +35,9 @@ type outsidePort struct {
 
 // outsidePorts returns the ports of a service intent that any service intent of its service exposes.
 func outsidePorts(st *state.State, svc *intent.Object) (ports []outsidePort) {
-	own := TargetPorts(svc.Spec.(*intent.ServiceSpec).AllPorts())
+	own := TargetPorts(svc.ServiceSpec().AllPorts())
 	for _, in := range st.IntentsOfService(svc) {
-		spec := in.Spec.(*intent.ServiceSpec)
+		spec := in.ServiceSpec()
 		exposures, _ := spec.Exposures()
 		for _, e := range exposures {
 			if number := podPort(&e); slices.Contains(own, number) && !hasPort(ports, number) {
@@ -104,7 +104,7 @@ func addressFilter(p *service, services []*intent.Object, port string) *AddressF
 	covers := func(s Scope) bool { return len(s.operationsAt(port)) > 0 }
 	admits := func(s Scope) bool { return covers(s) && !s.isHTTP && len(s.Conditions) == 0 }
 	for _, in := range services {
-		spec := in.Spec.(*intent.ServiceSpec)
+		spec := in.ServiceSpec()
 		for _, o := range p.state.ClientsWithCIDRs(in.Path) {
 			c := NewClient(p.state, o)
 			allow, deny := c.SplitByAction()
@@ -217,7 +217,7 @@ func ingressPolicies(p *service, x *Ingress, out *report) []Policy {
 			ports = append(ports, port)
 		case len(limiting) > 0:
 			for _, other := range limiting {
-				if other.Path != p.intent.Path && (!intent.IsSameService(other, p.intent) || other.Spec.(*intent.ServiceSpec).ExternalSupport) {
+				if other.Path != p.intent.Path && (!intent.IsSameService(other, p.intent) || other.ServiceSpec().ExternalSupport) {
 					out.problem(p.intent.Path, "%s exposes port %s of the same pods, which can't tell the two apart: only clients with cidrs may call from outside the mesh, and those of either may call both. Limit them by access points", other.Path, port)
 				}
 			}

@@ -26,7 +26,7 @@ type Pods struct {
 func newPods(p *service) Pods {
 	pods := Pods{Namespace: p.Namespace, Labels: Labels(p.spec.AppLabel), Ports: TargetPorts(p.Ports)}
 	for _, other := range p.overlapping {
-		pods.ForeignPorts = append(pods.ForeignPorts, TargetPorts(other.Spec.(*intent.ServiceSpec).AllPorts())...)
+		pods.ForeignPorts = append(pods.ForeignPorts, TargetPorts(other.ServiceSpec().AllPorts())...)
 	}
 	pods.ForeignPorts = without(sorted.Unique(pods.ForeignPorts), pods.Ports)
 	return pods
@@ -68,7 +68,7 @@ func (p *service) inRootNamespace() bool { return p.Namespace == RootNamespace(p
 func (p *service) hasAccessPoint(is func(*intent.AccessPointSpec) bool) bool {
 	for _, in := range p.podServices() {
 		for o := range p.state.List(intent.KindAccessPoint, in.Path) {
-			if is(o.Spec.(*intent.AccessPointSpec)) {
+			if is(o.AccessPointSpec()) {
 				return true
 			}
 		}

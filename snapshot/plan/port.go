@@ -21,7 +21,7 @@ func TargetPorts(ports []intent.ServicePort) []string {
 
 // CommonPorts returns the ports that another service has, too.
 func CommonPorts(ports []string, other *intent.Object) []string {
-	theirs := TargetPorts(other.Spec.(*intent.ServiceSpec).AllPorts())
+	theirs := TargetPorts(other.ServiceSpec().AllPorts())
 	return slices.DeleteFunc(slices.Clone(ports), func(port string) bool { return !slices.Contains(theirs, port) })
 }
 

@@ -23,7 +23,7 @@ type RawObject struct {
 // IstioResource returns the object of an Istio resource.
 func IstioResource(st *state.State, unit *intent.Object) RawObject {
 	return RawObject{
-		Object: &unit.Spec.(*intent.IstioResourceSpec).Resource, Namespace: st.ResourceNamespace(unit),
+		Object: &unit.IstioResourceSpec().Resource, Namespace: st.ResourceNamespace(unit),
 		CreatedAt: unit.Metadata.CreatedAt, Author: unit.Path, Origins: []intent.Path{unit.Path},
 	}
 }
@@ -31,7 +31,7 @@ func IstioResource(st *state.State, unit *intent.Object) RawObject {
 // GeneratedObjects returns the objects in the result of an external generator.
 func GeneratedObjects(result *intent.Object) (out []RawObject) {
 	generator := result.Path.Parent()
-	for _, o := range result.Spec.(*intent.GeneratorResultSpec).Objects {
+	for _, o := range result.GeneratorResultSpec().Objects {
 		out = append(out, RawObject{
 			Object: &o.Resource, Namespace: o.Resource.Metadata.Namespace,
 			CreatedAt: result.Metadata.CreatedAt, Author: generator, Origins: sorted.Unique(append([]intent.Path{generator}, o.Intents...)),

@@ -32,7 +32,7 @@ func RoutingRules(st *state.State, services []*intent.Object) []RoutingRule {
 	var out []RoutingRule
 	for _, in := range services {
 		for o := range st.RoutingRules(in.Path) {
-			out = append(out, RoutingRule{o.Path, o.Spec.(*intent.RoutingRuleSpec)})
+			out = append(out, RoutingRule{o.Path, o.RoutingRuleSpec()})
 		}
 	}
 	slices.SortStableFunc(out, func(a, b RoutingRule) int {

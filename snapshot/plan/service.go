@@ -150,7 +150,7 @@ func describeService(st *state.State, svc, cluster *intent.Object) *service {
 	services := st.IntentsOfService(svc)
 	spec, visibility := intent.MergeServiceSpecs(services), st.Visibility(svc)
 	p := &service{
-		state: st, intent: svc, intents: services, spec: spec, cluster: cluster, clusterSpec: cluster.Spec.(*intent.ClusterSpec),
+		state: st, intent: svc, intents: services, spec: spec, cluster: cluster, clusterSpec: cluster.ClusterSpec(),
 		visibility: visibility, servers: visibility.ServersFor(cluster.Path),
 	}
 	p.Service = Service{
@@ -229,7 +229,7 @@ func (p *service) ofIntent() *service {
 	if len(p.intents) == 1 {
 		return p
 	}
-	own, spec := *p, *p.intent.Spec.(*intent.ServiceSpec)
+	own, spec := *p, *p.intent.ServiceSpec()
 	spec.Management = p.spec.Management // callers use the same TLS mode for all ports
 	own.intents, own.spec, own.Ports = []*intent.Object{p.intent}, &spec, spec.AllPorts()
 	if own.IsLocal {
@@ -280,7 +280,7 @@ func remoteIngressClusters(p *service) []*intent.Object {
 // addRemoteIngresses adds to some identities those of the ingress gateways that fail over to this cluster.
 func addRemoteIngresses(p *service, known []Identity) []Identity {
 	for _, cluster := range remoteIngressClusters(p) {
-		spec := cluster.Spec.(*intent.ClusterSpec)
+		spec := cluster.ClusterSpec()
 		domain := spec.TrustDomain
 		if domain == p.clusterSpec.TrustDomain {
 			domain = p.ownTrustDomain()

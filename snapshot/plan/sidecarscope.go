@@ -16,14 +16,14 @@ type SidecarScope struct {
 }
 
 func planSidecarScope(st *state.State, group, cluster *intent.Object, out *report) *SidecarScope {
-	namespace, root := group.Spec.(*intent.GroupSpec).Namespace, RootNamespace(cluster.Spec.(*intent.ClusterSpec))
+	namespace, root := group.GroupSpec().Namespace, RootNamespace(cluster.ClusterSpec())
 	if namespace == root {
 		out.problem(group.Path, "sidecarScope has no effect here: %s is the root namespace of this cluster, where a Sidecar would hold for the whole mesh: give the group a namespace of its own", root)
 		return nil
 	}
 	var origins []intent.Path
 	for _, g := range st.GroupsInNamespace(namespace, cluster.Path) {
-		if g.Spec.(*intent.GroupSpec).SidecarScope {
+		if g.GroupSpec().SidecarScope {
 			origins = append(origins, g.Path)
 		}
 	}
@@ -79,7 +79,7 @@ func (s *sidecarHosts) addService(svc *intent.Object) {
 	}
 	spec, namespace := intent.MergeServiceSpecs(s.state.IntentsOfService(svc)), s.state.Namespace(svc.Path)
 	host := s.state.Host(svc)
-	kubernetesHost := spec.ServiceName + "." + namespace + ".svc." + s.cluster.Spec.(*intent.ClusterSpec).ClusterDomain
+	kubernetesHost := spec.ServiceName + "." + namespace + ".svc." + s.cluster.ClusterSpec().ClusterDomain
 	if !spec.IsInMesh() { // a Kubernetes Service leads to it on every cluster
 		s.add(namespace, kubernetesHost)
 		return
@@ -116,7 +116,7 @@ func (s *sidecarHosts) addExternalServices() {
 			if !Concerns(s.state, o, s.cluster) {
 				continue
 			}
-			s.add(s.namespace, o.Spec.(*intent.ExternalServiceSpec).ExternalServiceName)
+			s.add(s.namespace, o.ExternalServiceSpec().ExternalServiceName)
 		}
 	}
 }

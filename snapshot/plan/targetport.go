@@ -53,7 +53,7 @@ func sparedTCPPorts(service *intent.ServiceSpec) []string {
 func gatewayOperations(p *service, podPorts []string) []Operation {
 	exposed, others := splitPorts(p.Ports, podPorts)
 	for _, in := range p.overlapping {
-		ports := in.Spec.(*intent.ServiceSpec).AllPorts()
+		ports := in.ServiceSpec().AllPorts()
 		if intent.IsSameService(p.intent, in) {
 			_, ports = splitPorts(ports, podPorts)
 		}

@@ -40,7 +40,7 @@ func UnitClusters(st *state.State, unit *intent.Object) []intent.Path {
 // GroupClusters lists the clusters on which a group's apps run, in path order.
 func GroupClusters(st *state.State, group *intent.Object) []intent.Path {
 	var lists [][]intent.Path
-	for _, p := range group.Spec.(*intent.GroupSpec).Placements {
+	for _, p := range group.GroupSpec().Placements {
 		lists = append(lists, st.SelectClusters(p.ClusterSelector()))
 	}
 	return state.UniteClusters(lists...)
@@ -63,7 +63,7 @@ func Concerns(st *state.State, unit, cluster *intent.Object) bool {
 	case *intent.ServiceSpec:
 		for _, in := range st.IntentsOfService(unit) {
 			for c := range st.List(intent.KindClient, in.Path) {
-				if st.IsAppOnCluster(intent.ClientGroup(c), c.Spec.(*intent.ClientSpec).App, cluster) {
+				if st.IsAppOnCluster(intent.ClientGroup(c), c.ClientSpec().App, cluster) {
 					return true
 				}
 			}
@@ -97,17 +97,17 @@ func ClusterUnits(st *state.State, cluster intent.Path) []intent.Path {
 		}
 	}
 	calls := func(client *intent.Object) bool {
-		return here[intent.ClientGroup(client)][client.Spec.(*intent.ClientSpec).App]
+		return here[intent.ClientGroup(client)][client.ClientSpec().App]
 	}
 	called := map[intent.Path]bool{} // services with clients here
 	for _, g := range groups {
 		for o := range st.List(intent.KindService, g.Path) {
-			if here[g.Path][o.Spec.(*intent.ServiceSpec).App] {
+			if here[g.Path][o.ServiceSpec().App] {
 				units = append(units, o.Path)
 			}
 		}
 		for o := range st.List(intent.KindExternalService, g.Path) {
-			if here[g.Path][o.Spec.(*intent.ExternalServiceSpec).App] {
+			if here[g.Path][o.ExternalServiceSpec().App] {
 				units = append(units, o.Path)
 			}
 		}

@@ -100,12 +100,12 @@ func withoutCoveredHosts(hosts []string) []string {
 }
 
 func pathPrefixOf(svc *intent.Object) string {
-	return svc.Spec.(*intent.ServiceSpec).PathPrefix()
+	return svc.ServiceSpec().PathPrefix()
 }
 
 // isExposedHere reports whether an exposed service runs on this cluster, and no conflict leaves it out.
 func (p *service) isExposedHere(svc *intent.Object) bool {
-	return p.state.IsAppOnCluster(svc.Path.Group(), svc.Spec.(*intent.ServiceSpec).App, p.cluster) &&
+	return p.state.IsAppOnCluster(svc.Path.Group(), svc.ServiceSpec().App, p.cluster) &&
 		!p.state.IsLeftOut(svc, state.ExposurePart, p.cluster.Path)
 }
 

@@ -69,7 +69,7 @@ func WaypointOf(st *state.State, unit, cluster *intent.Object) string {
 
 // NeedsL7 reports whether a service asks for anything that only Envoy can do.
 func NeedsL7(st *state.State, svc *intent.Object) bool {
-	spec := svc.Spec.(*intent.ServiceSpec)
+	spec := svc.ServiceSpec()
 	if t := spec.TrafficPolicy; len(spec.JWT) > 0 || spec.TLSMode() == intent.TLSSimple || t != nil && (t.LoadBalancing != nil || t.CircuitBreaking != nil) {
 		return true
 	}
@@ -80,7 +80,7 @@ func NeedsL7(st *state.State, svc *intent.Object) bool {
 		return true
 	}
 	for o := range st.List(intent.KindAccessPoint, svc.Path) {
-		if isL7(o.Spec.(*intent.AccessPointSpec), spec) {
+		if isL7(o.AccessPointSpec(), spec) {
 			return intent.RestrictsCallers(svc)
 		}
 	}
@@ -96,7 +96,7 @@ func isL7(ap *intent.AccessPointSpec, service *intent.ServiceSpec) bool {
 
 // checksTokens reports whether calls to the pods must have their tokens checked.
 func (p *service) checksTokens() bool {
-	return slices.ContainsFunc(p.podServices(), func(o *intent.Object) bool { return len(o.Spec.(*intent.ServiceSpec).JWT) > 0 })
+	return slices.ContainsFunc(p.podServices(), func(o *intent.Object) bool { return len(o.ServiceSpec().JWT) > 0 })
 }
 
 // waypointIdentity returns the identity of the waypoint of a service intent in the service's namespace.
@@ -281,6 +281,6 @@ func deniesByL7Condition(p *service) bool {
 // hasRestrictedPods reports whether the pods have an ALLOW policy, and so refuse whom none allows.
 func hasRestrictedPods(p *service) bool {
 	return slices.ContainsFunc(p.podServices(), func(o *intent.Object) bool {
-		return o.Spec.(*intent.ServiceSpec).HasSidecar() && intent.RestrictsCallers(o)
+		return o.ServiceSpec().HasSidecar() && intent.RestrictsCallers(o)
 	})
 }

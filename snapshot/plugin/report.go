@@ -74,7 +74,7 @@ func (u *Updater) Report(q Query) Report {
 func (u *Updater) pendingClusters(q Query) []intent.Path {
 	st, w := u.config.Store.State(), u.workers[q.Generator]
 	pending := allClusters(st)
-	if registration := st.Get(q.Generator); w != nil && registration != nil && sameConnection(w.spec, registration.Spec.(*intent.GeneratorSpec)) {
+	if registration := st.Get(q.Generator); w != nil && registration != nil && sameConnection(w.spec, registration.GeneratorSpec()) {
 		pending = slices.DeleteFunc(pending, func(cluster intent.Path) bool { return w.hasOutcome(cluster, q.Revision) })
 	}
 	return pending[:min(len(pending), maxListed)]

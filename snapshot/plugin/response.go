@@ -76,7 +76,7 @@ func (e *storeError) Unwrap() error { return e.error }
 func (w *worker) store(ctx context.Context, st *state.State, result *intent.Object) error {
 	old := st.Get(result.Path)
 	op := intent.Op{Method: intent.Put, Path: result.Path, Object: result}
-	switch isEmpty := len(result.Spec.(*intent.GeneratorResultSpec).Objects) == 0; {
+	switch isEmpty := len(result.GeneratorResultSpec().Objects) == 0; {
 	case old == nil && isEmpty, old != nil && sameSpec(old, result):
 		return nil
 	case old == nil:

@@ -91,7 +91,7 @@ func (u *Updater) Run(ctx context.Context) error {
 func (u *Updater) follow(ctx context.Context, old, st *state.State) {
 	u.stopWorkers(func(w *worker) bool {
 		registration := st.Get(w.path)
-		return registration == nil || !sameConnection(w.spec, registration.Spec.(*intent.GeneratorSpec))
+		return registration == nil || !sameConnection(w.spec, registration.GeneratorSpec())
 	})
 	if st.Len(intent.KindGenerator) == 0 {
 		return

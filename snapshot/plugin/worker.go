@@ -46,7 +46,7 @@ type answer struct {
 
 func newWorker(u *Updater, registration *intent.Object) *worker {
 	w := &worker{
-		Updater: u, path: registration.Path, spec: registration.Spec.(*intent.GeneratorSpec),
+		Updater: u, path: registration.Path, spec: registration.GeneratorSpec(),
 		queue:    workqueue.NewTypedDelayingQueue[intent.Path](),
 		retries:  workqueue.NewTypedItemExponentialFailureRateLimiter[intent.Path](u.config.RetryAfter, u.config.MaxRetryAfter),
 		answered: map[intent.Path]answer{}, failures: map[intent.Path]Failure{},

@@ -82,7 +82,7 @@ func (c *serviceCalls) verdictAt(r *plan.CallerRoutes, cluster intent.Path, port
 // podsOf returns the pods of a service on a cluster.
 func (s *graphBuilder) podsOf(service *intent.Object, cluster intent.Path) pods {
 	return pods{
-		cluster: cluster, namespace: s.state.Namespace(service.Path), labels: plan.Labels(service.Spec.(*intent.ServiceSpec).AppLabel),
+		cluster: cluster, namespace: s.state.Namespace(service.Path), labels: plan.Labels(service.ServiceSpec().AppLabel),
 		isTarget: plan.WaypointOf(s.state, service, s.state.Get(cluster)) != "",
 	}
 }
@@ -108,7 +108,7 @@ func (s *graphBuilder) policiesOf(p pods) []object {
 	var out []object
 	isAmbient := false
 	for service := range s.state.ServicesSelecting(p.namespace, key.appLabel) {
-		if !s.state.IsAppOnCluster(service.Path.Group(), service.Spec.(*intent.ServiceSpec).App, record) && !plan.IsRetainedOn(s.state, service, record) {
+		if !s.state.IsAppOnCluster(service.Path.Group(), service.ServiceSpec().App, record) && !plan.IsRetainedOn(s.state, service, record) {
 			continue
 		}
 		isAmbient = isAmbient || plan.ServedPlane(s.state, service, record).HasZtunnel()

@@ -91,14 +91,14 @@ func (in *callQuery) findCandidates(s *subject, states []*state.State, servers [
 			add(st, workload{group: s.service.Path.Group(), name: spec.App}, true)
 		} else if service := s.serviceIn(st); service != nil {
 			for _, client := range clientsOfService(st, service) {
-				add(st, workload{group: intent.ClientGroup(client), name: client.Spec.(*intent.ClientSpec).App}, true)
+				add(st, workload{group: intent.ClientGroup(client), name: client.ClientSpec().App}, true)
 				namespaces = append(namespaces, st.ClientNamespaces(client)...)
 			}
 		}
 	}
 	for _, namespace := range sorted.Unique(namespaces) {
 		for group := range s.known.GroupsWithNamespace(namespace) {
-			for _, p := range group.Spec.(*intent.GroupSpec).Placements {
+			for _, p := range group.GroupSpec().Placements {
 				if in.canRead(group.Path) {
 					add(s.known, workload{group: group.Path, name: p.App}, false)
 				}

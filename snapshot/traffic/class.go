@@ -81,7 +81,7 @@ func (l *callClassifier) kindOf(cluster intent.Path) int {
 	var domains [2]string
 	for i, st := range l.states {
 		if record := st.Get(cluster); record != nil && (i == 0 || !l.hasSameKeys) {
-			key.clusterKeys[i], domains[i] = l.clusterKeyOf(record, l.classes[i](record)), record.Spec.(*intent.ClusterSpec).TrustDomain
+			key.clusterKeys[i], domains[i] = l.clusterKeyOf(record, l.classes[i](record)), record.ClusterSpec().TrustDomain
 		}
 	}
 	if len(l.states) > 1 && !l.hasSameKeys && domains[1] == "" { // a pattern may match the trust domain of a deleted cluster
@@ -103,7 +103,7 @@ func (l *callClassifier) kindOf(cluster intent.Path) int {
 func (l *callClassifier) clusterKeyOf(record *intent.Object, class plan.ClusterClass) clusterKey {
 	const own = "*"
 	l.findOwners()
-	spec := record.Spec.(*intent.ClusterSpec)
+	spec := record.ClusterSpec()
 	p := clusterKey{class: class, region: spec.Region, zone: spec.Zone, trustDomain: spec.TrustDomain}
 	if spec.Zone != "" && l.zones[spec.Region+"/"+spec.Zone] != "" {
 		p.zone = own
@@ -160,7 +160,7 @@ func (l *callClassifier) findOwners() {
 	l.zones, l.domains = owners{}, owners{}
 	for _, st := range l.states {
 		for o := range st.List(intent.KindCluster, "") {
-			spec := o.Spec.(*intent.ClusterSpec)
+			spec := o.ClusterSpec()
 			l.zones.add(spec.Region+"/"+spec.Zone, o.Path)
 			l.domains.add(spec.TrustDomain, o.Path)
 		}
@@ -194,7 +194,7 @@ func policyValues(st *state.State) (values []string) {
 		}
 	}
 	for o := range st.List(intent.KindAccessPoint, "") {
-		addConditions(o.Spec.(*intent.AccessPointSpec).When)
+		addConditions(o.AccessPointSpec().When)
 	}
 	addObject := func(o *intent.KubernetesObject) {
 		var spec any
@@ -203,10 +203,10 @@ func policyValues(st *state.State) (values []string) {
 		}
 	}
 	for o := range st.List(intent.KindIstioResource, "") {
-		addObject(&o.Spec.(*intent.IstioResourceSpec).Resource)
+		addObject(&o.IstioResourceSpec().Resource)
 	}
 	for o := range st.List(intent.KindGeneratorResult, "") {
-		for _, generated := range o.Spec.(*intent.GeneratorResultSpec).Objects {
+		for _, generated := range o.GeneratorResultSpec().Objects {
 			addObject(&generated.Resource)
 		}
 	}

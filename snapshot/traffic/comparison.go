@@ -141,7 +141,7 @@ func (c *comparison) unitsConcernedBy(st *state.State, o *intent.Object) (out []
 	if o == nil {
 		return nil
 	}
-	raw, namespace := &o.Spec.(*intent.IstioResourceSpec).Resource, st.ResourceNamespace(o)
+	raw, namespace := &o.IstioResourceSpec().Resource, st.ResourceNamespace(o)
 	t, isKnown := resource.TypeByGroupKind(raw.Group(), raw.Kind)
 	isForHosts := isKnown && slices.Contains([]resource.TypeID{resource.ServiceEntry, resource.DestinationRule, resource.VirtualService}, t.ID)
 	if related, areKnown := st.RelatedByHost(o, math.MaxInt); areKnown {

@@ -31,10 +31,10 @@ type arrival struct {
 func (t *trace) enterPods(d *departure, server intent.Path, tlsMode string, id identity, requests []request) []response.Hop {
 	s := t.graphBuilderOn(server)
 	a := arrival{trace: t, server: s, service: t.serviceIn(s.state)}
-	spec := t.service.Spec.(*intent.ServiceSpec)
+	spec := t.service.ServiceSpec()
 	a.pods = pods{cluster: server, namespace: t.known.Namespace(t.service.Path), labels: plan.Labels(spec.AppLabel)}
 	if a.service != nil {
-		spec, a.pods = a.service.Spec.(*intent.ServiceSpec), s.podsOf(a.service, server)
+		spec, a.pods = a.service.ServiceSpec(), s.podsOf(a.service, server)
 		if a.client = t.app.clientIn(s.state, a.service); a.client != nil { // a revoked client may be the only one that has named the account
 			id.account = cmp.Or(id.account, plan.NewClient(s.state, a.client).ServiceAccount)
 		}
@@ -202,7 +202,7 @@ func (a *arrival) explainDecision(d *decision, q request) response.Outcome {
 		return allowed(response.CauseClient, by, "%s allows %s", name, q)
 	case a.service == nil:
 		return allowed(response.CauseOpen, "", "no policy limits the callers of the pods")
-	case !a.service.Spec.(*intent.ServiceSpec).IsAudited():
+	case !a.service.ServiceSpec().IsAudited():
 		return allowed(response.CauseOpen, a.service.Path, "%s does not limit these callers", a.name(a.service.Path))
 	}
 	audit := a.decide(a.eval, enforceDryRuns(ofType(a.policies, resource.AuthorizationPolicy)), q).verdict
@@ -271,8 +271,8 @@ func (a *arrival) ownerOf(m *match, q request) (owner intent.Path, name string) 
 			}
 			continue
 		}
-		spec := a.server.state.Get(p).Spec.(*intent.AccessPointSpec)
-		ports := plan.WorkloadPorts(a.server.state.Get(p.Service()).Spec.(*intent.ServiceSpec), spec)
+		spec := a.server.state.Get(p).AccessPointSpec()
+		ports := plan.WorkloadPorts(a.server.state.Get(p.Service()).ServiceSpec(), spec)
 		own := response.Permission{When: spec.When}
 		if a.eval.isHTTP {
 			own.Methods, own.Paths = plan.HTTPLimits(spec)
@@ -325,7 +325,7 @@ func (a *arrival) passNetworkPolicy() response.Outcome {
 	}
 	selecting := r.NetworkClientsSelecting(plan.Caller{Namespace: a.app.namespace, Labels: a.app.labels()})
 	for client := range st.List(intent.KindClient, by) {
-		switch spec := client.Spec.(*intent.ClientSpec); {
+		switch spec := client.ClientSpec(); {
 		case !isOpenTo(client.Path):
 		case slices.Contains(selecting, client.Path):
 			return allowed(response.CauseSharedIdentity, client.Path, "the NetworkPolicy admits %s, whose label %s has", a.name(client.Path), &a.app)
@@ -337,7 +337,7 @@ func (a *arrival) passNetworkPolicy() response.Outcome {
 	if a.client == nil {
 		return a.explainUndeclared(st, a.service)
 	}
-	if from != a.pods.cluster && len(a.client.Spec.(*intent.ClientSpec).CIDRs) == 0 {
+	if from != a.pods.cluster && len(a.client.ClientSpec().CIDRs) == 0 {
 		return refused(response.CauseIdentity, a.client.Path, a.editFix("Give the client cidrs", a.client.Path), "the NetworkPolicy knows callers from other clusters only by their addresses")
 	}
 	return refused(response.CauseNoAccessPoint, a.client.Path, a.editFix("Change its access points", a.client.Path), "the NetworkPolicy does not admit %s to this port", a.name(a.client.Path))

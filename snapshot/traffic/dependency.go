@@ -105,7 +105,7 @@ func findEntrances(ctx context.Context, s *graphBuilder, units []intent.Path) (e
 					return nil, ErrTooLarge
 				}
 				for _, from := range callers {
-					for _, port := range service.Spec.(*intent.ServiceSpec).AllPorts() {
+					for _, port := range service.ServiceSpec().AllPorts() {
 						c.addEntrances(out, from, cluster, port)
 					}
 				}

@@ -30,14 +30,14 @@ func (c *comparison) drains() (out []response.Drain) {
 		if is == nil {
 			s, service = before, was
 		}
-		if !service.Spec.(*intent.ServiceSpec).HasSidecar() {
+		if !service.ServiceSpec().HasSidecar() {
 			continue
 		}
 		var servers, drained []string
 		for _, cluster := range s.among(s.state.ServerClusters(service)) {
-			isNewPlace := old.Get(cluster) == nil || was != nil && !old.IsAppOnCluster(path.Group(), was.Spec.(*intent.ServiceSpec).App, old.Get(cluster))
+			isNewPlace := old.Get(cluster) == nil || was != nil && !old.IsAppOnCluster(path.Group(), was.ServiceSpec().App, old.Get(cluster))
 			if isNewPlace || next.Get(cluster) == nil || !s.canSee(cluster, path) ||
-				!s.state.DataPlane(path.Group(), service.Spec.(*intent.ServiceSpec).App, s.state.Get(cluster)).HasSidecars() {
+				!s.state.DataPlane(path.Group(), service.ServiceSpec().App, s.state.Get(cluster)).HasSidecars() {
 				continue
 			}
 			servers = append(servers, cluster.ClusterName())

@@ -17,7 +17,7 @@ const notEnforced = "this is not enforced, because the service admits its identi
 // admitsIdentity reports whether an instance admits an identity, and workloads on a cluster could connect to it.
 // The cluster need not be registered.
 func (c *serviceCalls) admitsIdentity(id identity, cluster intent.Path, port intent.ServicePort) bool {
-	if !c.service.Spec.(*intent.ServiceSpec).HasSidecar() {
+	if !c.service.ServiceSpec().HasSidecar() {
 		return false
 	}
 	admits := func(server intent.Path) bool {
@@ -62,7 +62,7 @@ func isStillAdmitted(key callKey, cluster intent.Path, before, after *graphBuild
 	if before.nodes[key.from].Kind != response.NodeApp || key.identity == "" || before.state.Get(cluster) == nil || service == nil {
 		return false
 	}
-	c, ports := after.newServiceCalls(service), service.Spec.(*intent.ServiceSpec).AllPorts()
+	c, ports := after.newServiceCalls(service), service.ServiceSpec().AllPorts()
 	isSame := func(other caller) bool {
 		return other.Namespace == call.caller.Namespace && other.account == call.caller.account
 	}

@@ -42,7 +42,7 @@ func Explain(ctx context.Context, sources QueryContext, q Question) (*response.E
 func withRollouts(st *state.State) *state.State {
 	out := st
 	for _, o := range st.ActiveRollouts() {
-		if o.Spec.(*intent.RolloutSpec).Progress.Phase != waves.RollingBack {
+		if o.RolloutSpec().Progress.Phase != waves.RollingBack {
 			out = out.WithRollout(o)
 		}
 	}

@@ -109,7 +109,7 @@ func TestSuggestionsRevokeNothing(t *testing.T) {
 	for name, st := range exampleFleets(t) {
 		for _, service := range slices.AppendSeq(slices.Collect(st.List(intent.KindService, "")), st.List(intent.KindExternalService, "")) {
 			group := service.Path.Group()
-			for _, p := range st.Get(group).Spec.(*intent.GroupSpec).Placements {
+			for _, p := range st.Get(group).GroupSpec().Placements {
 				clusters := st.ClustersOfApp(group, p.App)
 				if len(clusters) == 0 {
 					continue
@@ -234,12 +234,12 @@ func TestSuggestedExternalService(t *testing.T) {
 		t.Fatal(err)
 	}
 	objects := in.try(s, nil).missingObjects()
-	got := objects[len(objects)-1].Spec.(*intent.ExternalServiceSpec)
+	got := objects[len(objects)-1].ExternalServiceSpec()
 	spec.App, spec.AppLabel = "new", "app=new"
 	if diff := cmp.Diff(&spec, got); diff != "" {
 		t.Errorf("the suggestion (-want +got):\n%s", diff)
 	}
-	if got.TLS == store.State().Get(external).Spec.(*intent.ExternalServiceSpec).TLS {
+	if got.TLS == store.State().Get(external).ExternalServiceSpec().TLS {
 		t.Error("the suggestion shares its TLS settings with the store")
 	}
 }
@@ -247,7 +247,7 @@ func TestSuggestedExternalService(t *testing.T) {
 // TestSuggestionForAuditedService checks that the client stays limited to the call when the audit ends.
 func TestSuggestionForAuditedService(t *testing.T) {
 	store, service := fleettest.Shops(t, fleettest.Chain{Shops: 1, HasGateways: true}), fleettest.ChainService("central-0")
-	spec := *store.State().Get(service).Spec.(*intent.ServiceSpec)
+	spec := *store.State().Get(service).ServiceSpec()
 	spec.Authorization = intent.AuthorizeAudit
 	store.MustApply(t, fleettest.PutOp(t, service, &spec))
 	for client := range store.State().List(intent.KindClient, service) {
@@ -262,7 +262,7 @@ func TestSuggestionForAuditedService(t *testing.T) {
 // TestExplanationWithFailover has the nearest data center lack the gateway's route, so that proxies turn to the other.
 func TestExplanationWithFailover(t *testing.T) {
 	store, service := fleettest.Shops(t, fleettest.Chain{Shops: 1, HasGateways: true}), fleettest.ChainService("central-0")
-	old, spec := store.State().Revision(), *store.State().Get(service).Spec.(*intent.ServiceSpec)
+	old, spec := store.State().Revision(), *store.State().Get(service).ServiceSpec()
 	spec.Port++
 	store.MustApply(t, fleettest.PutOp(t, service, &spec))
 	behind := map[intent.Path]intent.Revision{fleettest.DataCenterPath(0): old}

@@ -19,7 +19,7 @@ func (s *subject) externalServicesIn(st *state.State) []*intent.Object {
 	var own, others []*intent.Object
 	for _, group := range st.GroupsInNamespace(s.app.namespace, s.cluster) {
 		for o := range st.List(intent.KindExternalService, group.Path) {
-			switch spec := o.Spec.(*intent.ExternalServiceSpec); {
+			switch spec := o.ExternalServiceSpec(); {
 			case cmp.Or(s.port.Port, spec.Port) != spec.Port || !matchesHost(s.host, spec.ExternalServiceName) || !plan.Concerns(st, o, st.Get(s.cluster)):
 			case group.Path == s.app.group && spec.App == s.app.name:
 				own = append(own, o)
@@ -37,9 +37,9 @@ func (in *callQuery) findExternalService(s *subject) {
 	externals := slices.DeleteFunc(s.externalServicesIn(s.known), func(o *intent.Object) bool { return !in.canRead(o.Path) })
 	switch {
 	case len(externals) > 0:
-		spec := externals[0].Spec.(*intent.ExternalServiceSpec)
+		spec := externals[0].ExternalServiceSpec()
 		s.service, s.port = externals[0], intent.ServicePort{Port: spec.Port, Protocol: spec.Protocol}
-	case s.service != nil && s.service.Spec.(*intent.ExternalServiceSpec).Port == s.port.Port:
+	case s.service != nil && s.service.ExternalServiceSpec().Port == s.port.Port:
 	case s.port.Port == 80 || s.port.Port != 443 && s.request.path != "":
 		s.port = intent.ServicePort{Port: cmp.Or(s.port.Port, 80), Protocol: "HTTP"}
 	case s.port.Port == 0 || s.port.Port == 443:
@@ -64,7 +64,7 @@ func (t *trace) leaveMesh(s *graphBuilder) (hops []response.Hop) {
 			"no intent gives %s the host %s:%d, so the call passes only if the mesh's outboundTrafficPolicy is ALLOW_ANY", &t.app, t.host, t.port.Port), unevaluated))
 	}
 	external := externals[max(0, slices.IndexFunc(externals, func(o *intent.Object) bool { return t.mayUse(s.state, o) }))]
-	spec, name := external.Spec.(*intent.ExternalServiceSpec), t.name(external.Path)
+	spec, name := external.ExternalServiceSpec(), t.name(external.Path)
 	add(response.HopName, unlessUnevaluated(passes("%s knows the host %s", &t.app, t.host), unevaluated))
 	if reason := plan.ExternalCallRejection(s.state, external, record); reason != "" {
 		return add(response.HopRoute, refused(response.CauseNoEndpoints, external.Path, "", "%s", reason))
@@ -96,16 +96,16 @@ func (t *trace) leaveMesh(s *graphBuilder) (hops []response.Hop) {
 }
 
 func (s *subject) isOwn(external *intent.Object) bool {
-	return external.Path.Group() == s.app.group && external.Spec.(*intent.ExternalServiceSpec).App == s.app.name
+	return external.Path.Group() == s.app.group && external.ExternalServiceSpec().App == s.app.name
 }
 
 // mayUse reports whether the app gets the settings of an external service in its namespace. Only an egress gateway
 // and credentials tell apps apart.
 func (s *subject) mayUse(st *state.State, external *intent.Object) bool {
-	spec := external.Spec.(*intent.ExternalServiceSpec)
+	spec := external.ExternalServiceSpec()
 	if s.isOwn(external) || !spec.EgressGateway && !spec.HasCredentials() {
 		return true
 	}
-	account := st.Get(external.Path.Group()).Spec.(*intent.GroupSpec).ServiceAccounts[spec.App]
+	account := st.Get(external.Path.Group()).GroupSpec().ServiceAccounts[spec.App]
 	return cmp.Or(spec.AppLabel, s.app.appLabel) == s.app.appLabel && cmp.Or(account, s.app.account) == s.app.account
 }

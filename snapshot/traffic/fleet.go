@@ -169,7 +169,7 @@ func (c *clusterLists) addCallers(st *state.State, services []*intent.Object, se
 		for client := range st.List(intent.KindClient, service.Path) {
 			c.add(visibility.CallersOf(client, server))
 		}
-		if service.Spec.(*intent.ServiceSpec).ExternalSupport { // their ingress gateways may fail over to it
+		if service.ServiceSpec().ExternalSupport { // their ingress gateways may fail over to it
 			c.add(visibility.ServersFor(server))
 		}
 	}

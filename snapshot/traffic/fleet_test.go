@@ -140,7 +140,7 @@ func randomSites(t *testing.T, roll fleettest.Dice) (store *fleettest.MemoryStor
 	}
 	if value := []string{"", "c0-1.example/ns/*", "*-2.example/ns/ns0/sa/web", "c1-*"}[roll("denied principals", 4)]; value != "" {
 		op := putRaw(t, resource.AuthorizationPolicy, "istio-system/stop", `spec: {action: DENY, rules: [{from: [{source: {principals: ["`+value+`"]}}]}]}`)
-		selector := &op.Object.Spec.(*intent.IstioResourceSpec).Clusters
+		selector := &op.Object.IstioResourceSpec().Clusters
 		selector.Clusters = withCopies(selector.Clusters)
 		write(op)
 	}
@@ -151,7 +151,7 @@ func randomSites(t *testing.T, roll fleettest.Dice) (store *fleettest.MemoryStor
 func copiesOf(t *testing.T, roll fleettest.Dice, original *intent.Object, n int) (ops []intent.Op) {
 	zones, domains, isDivided := roll("zones", 3), roll("trust domains", 3), roll("divided", 2) == 0
 	for i := range n {
-		name, spec := fmt.Sprint(original.Path.Name(), "-", i), fleettest.CopySpec(original.Path, original.Spec.(*intent.ClusterSpec))
+		name, spec := fmt.Sprint(original.Path.Name(), "-", i), fleettest.CopySpec(original.Path, original.ClusterSpec())
 		half := fmt.Sprint(i / minKind)
 		spec.Network, spec.Authorities = name, nil
 		spec.Zone = []string{spec.Zone, name, "half" + half}[zones]

@@ -102,7 +102,7 @@ func (s *graphBuilder) add(key callKey, of intent.Path, protocol intent.Protocol
 }
 
 func (s *graphBuilder) addService(service *intent.Object) {
-	spec := service.Spec.(*intent.ServiceSpec)
+	spec := service.ServiceSpec()
 	c := s.newServiceCalls(service)
 	c.to = s.appNode(service.Path.Group(), spec.App)
 	for client := range s.state.List(intent.KindClient, service.Path) {
@@ -115,7 +115,7 @@ func (s *graphBuilder) addService(service *intent.Object) {
 }
 
 func (s *graphBuilder) addExternalService(unit *intent.Object) {
-	spec := unit.Spec.(*intent.ExternalServiceSpec)
+	spec := unit.ExternalServiceSpec()
 	from, to := s.appNode(unit.Path.Group(), spec.App), s.otherNode(response.NodeHost, spec.ExternalServiceName)
 	key := callKey{from: from, to: to, host: spec.ExternalServiceName, port: spec.Port}
 	for _, cluster := range s.among(s.state.ExternalServiceClusters(unit)) {

@@ -25,13 +25,13 @@ type departure struct {
 
 // serviceIn returns the service intent that describes the called port of the service in a State, or nil.
 func (s *subject) serviceIn(st *state.State) *intent.Object {
-	spec := s.service.Spec.(*intent.ServiceSpec)
+	spec := s.service.ServiceSpec()
 	candidates := slices.Collect(st.ServicesSelecting(s.known.Namespace(s.service.Path), spec.AppLabel))
 	if same := st.Get(s.service.Path); same != nil {
 		candidates = slices.Insert(candidates, 0, same)
 	}
 	for _, o := range candidates {
-		other := o.Spec.(*intent.ServiceSpec)
+		other := o.ServiceSpec()
 		isSame := o.Path == s.service.Path || o.Path.Group() == s.service.Path.Group() && other.ServiceName == spec.ServiceName
 		if _, hasPort := portOf(other, s.port.Port); isSame && hasPort {
 			return o
@@ -80,7 +80,7 @@ func (t *trace) depart(s *graphBuilder) (d departure) {
 	}
 	isAmbient := !plane.HasSidecars()
 	if service == nil {
-		spec := t.service.Spec.(*intent.ServiceSpec)
+		spec := t.service.ServiceSpec()
 		d.unevaluated = append(s.unevaluatedForHost(from, hostUse{host: t.host}), s.unevaluatedAtProxy(from, false)...)
 		d.name = t.newHop(response.HopName, t.cluster, refused(response.CauseUnknownName, "", "", "%s has no route for %s:%d", t.cluster.ClusterName(), t.host, t.port.Port))
 		if contains(t.known.ServerClusters(t.service), t.cluster) {
@@ -90,7 +90,7 @@ func (t *trace) depart(s *graphBuilder) (d departure) {
 	}
 	c := t.callsOf(s, service)
 	r, isLocal := c.from(t.cluster), contains(c.servers, t.cluster)
-	port, _ := portOf(service.Spec.(*intent.ServiceSpec), t.port.Port)
+	port, _ := portOf(service.ServiceSpec(), t.port.Port)
 	who := plan.Caller{Namespace: t.app.namespace, Labels: t.app.labels(), Plane: plane}
 	if client := t.app.clientIn(s.state, service); client != nil && contains(s.state.ClientClusters(client), t.cluster) {
 		who.Client = client.Path
@@ -249,7 +249,7 @@ func (t *trace) followRoute(d *departure, route *plan.CallRoute, q request) (res
 
 // mayHavePods reports whether a share leads to clusters, and its version agrees with the label of the service's pods.
 func (t *trace) mayHavePods(share *plan.CallShare) bool {
-	key, value := intent.SplitLabel(t.service.Spec.(*intent.ServiceSpec).AppLabel)
+	key, value := intent.SplitLabel(t.service.ServiceSpec().AppLabel)
 	return len(share.Clusters) > 0 && cmp.Or(share.Version[key], value) == value
 }
 
@@ -393,6 +393,6 @@ func (s *subject) serviceIdentity(st *state.State, server intent.Path) identity 
 	if group == nil {
 		return identity{}
 	}
-	spec := group.Spec.(*intent.GroupSpec)
-	return identity{clusterSpec(st, server).TrustDomain, spec.Namespace, spec.ServiceAccounts[s.service.Spec.(*intent.ServiceSpec).App]}
+	spec := group.GroupSpec()
+	return identity{clusterSpec(st, server).TrustDomain, spec.Namespace, spec.ServiceAccounts[s.service.ServiceSpec().App]}
 }

@@ -81,7 +81,7 @@ func Losses(ctx context.Context, d *diff.Diff, consented []intent.Path, canSee f
 // mayCauseLoss is false for a new cluster, which has nothing to lose. Only through a shared DNS zone
 // can it cause a conflict on other clusters.
 func mayCauseLoss(c state.Change) bool {
-	return c.Path.Kind() != intent.KindCluster || c.Old != nil || c.New.Spec.(*intent.ClusterSpec).DNS != nil
+	return c.Path.Kind() != intent.KindCluster || c.Old != nil || c.New.ClusterSpec().DNS != nil
 }
 
 // A loss is a sentence without its clusters. One about pods has them between its two parts.
@@ -137,10 +137,10 @@ func (l *losses) withoutConsented(paths []intent.Path) []intent.Path {
 
 // addRollout adds the losses that show only together with the change of a rollout.
 func (l *losses) addRollout(ctx context.Context, old, next *state.State, changes []state.Change, o *intent.Object) {
-	was := o.Spec.(*intent.RolloutSpec)
+	was := o.RolloutSpec()
 	counts := func(cluster intent.Path) bool { return was.Progress.HasReached(cluster.ClusterName()) }
 	if now := next.Get(o.Path); slices.Contains(next.ActiveRollouts(), now) {
-		if next = next.WithRollout(now); len(now.Spec.(*intent.RolloutSpec).Ops) == len(was.Ops) {
+		if next = next.WithRollout(now); len(now.RolloutSpec().Ops) == len(was.Ops) {
 			counts = func(intent.Path) bool { return true }
 		}
 	}
@@ -157,7 +157,7 @@ func (l *losses) add(ctx context.Context, d *diff.Diff, counts func(cluster inte
 		switch c.Path.Kind() {
 		case intent.KindCluster:
 			touched = append(touched, c.Path)
-			changesPlane = changesPlane || c.Old != nil && c.New != nil && c.Old.Spec.(*intent.ClusterSpec).DataPlane != c.New.Spec.(*intent.ClusterSpec).DataPlane
+			changesPlane = changesPlane || c.Old != nil && c.New != nil && c.Old.ClusterSpec().DataPlane != c.New.ClusterSpec().DataPlane
 		case intent.KindRollout, intent.KindDrainingRoute:
 		default:
 			hasIntents = true

@@ -240,7 +240,7 @@ func TestConsentCoversOnlyNamedObjects(t *testing.T) {
 
 // chainGroup returns the operation that changes the group of a chain.
 func chainGroup(t testing.TB, st *state.State, edit func(*intent.GroupSpec)) intent.Op {
-	return fleettest.PutOp(t, fleettest.ChainGroup, edited(fleettest.CopySpec(fleettest.ChainGroup, st.Get(fleettest.ChainGroup).Spec.(*intent.GroupSpec)), edit))
+	return fleettest.PutOp(t, fleettest.ChainGroup, edited(fleettest.CopySpec(fleettest.ChainGroup, st.Get(fleettest.ChainGroup).GroupSpec()), edit))
 }
 
 func TestLossesOfAChainAreShort(t *testing.T) {
@@ -437,7 +437,7 @@ func TestDataPlaneChangeThatCutsCalls(t *testing.T) {
 				App: "client", ExternalServiceName: "bank.example.com", Port: 80, Protocol: "HTTP", TLS: &intent.ExternalServiceTLS{Mode: intent.TLSSimple},
 			}))
 			old, path := m.State(), fleettest.ClusterPath(test.cluster)
-			spec := *old.Get(path).Spec.(*intent.ClusterSpec)
+			spec := *old.Get(path).ClusterSpec()
 			spec.DataPlane = test.plane
 			m.MustApply(t, fleettest.PutOp(t, path, &spec, "index", fmt.Sprint(test.cluster)))
 			got, err := Losses(t.Context(), diff.New(old, m.State(), old.ChangesTo(m.State(), []intent.Path{path})), nil, nil)

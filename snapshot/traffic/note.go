@@ -20,7 +20,7 @@ func (c *comparison) notes() (out []string) {
 	var order []note
 	for _, path := range c.units {
 		service := next.Get(path)
-		if path.Kind() != intent.KindService || service == nil || !service.Spec.(*intent.ServiceSpec).HasSidecar() {
+		if path.Kind() != intent.KindService || service == nil || !service.ServiceSpec().HasSidecar() {
 			continue
 		}
 		servers := slices.DeleteFunc(after.among(next.ServerClusters(service)), func(cluster intent.Path) bool { return !after.canSee(cluster, path) })
@@ -36,7 +36,7 @@ func (c *comparison) notes() (out []string) {
 		}
 		if (len(servers) > 0 || after.canSee("", path)) && isUnverified(next, service) && !isUnverified(old, old.Get(path)) {
 			out = append(out, fmt.Sprintf("callers on other clusters accept any workload of the mesh as %s: name the account of app %s in the group's serviceAccounts",
-				next.Host(service), service.Spec.(*intent.ServiceSpec).App))
+				next.Host(service), service.ServiceSpec().App))
 		}
 	}
 	var merged []note // each with the clusters in its predicate, and without its label
@@ -75,7 +75,7 @@ func (n note) sentences(labels []string) (out []string) {
 
 // isUnverified reports whether other clusters call a service, which may be nil, without knowing its identity.
 func isUnverified(st *state.State, service *intent.Object) bool {
-	if service == nil || st.Get(service.Path.Group()).Spec.(*intent.GroupSpec).ServiceAccounts[service.Spec.(*intent.ServiceSpec).App] != "" {
+	if service == nil || st.Get(service.Path.Group()).GroupSpec().ServiceAccounts[service.ServiceSpec().App] != "" {
 		return false
 	}
 	visibility, servers := st.Visibility(service), st.ServerClusters(service)
@@ -94,7 +94,7 @@ func isUnverified(st *state.State, service *intent.Object) bool {
 
 // portNotes says how the ports of a service intent's pods that no service has close or open on a cluster.
 func portNotes(before, after *graphBuilder, service *intent.Object, cluster intent.Path) (out []note) {
-	spec, namespace := service.Spec.(*intent.ServiceSpec), after.state.Namespace(service.Path)
+	spec, namespace := service.ServiceSpec(), after.state.Namespace(service.Path)
 	if namespace == plan.RootNamespace(clusterSpec(after.state, cluster)) { // it gets no policies
 		return nil
 	}
@@ -123,7 +123,7 @@ func (s *graphBuilder) otherPorts(namespace, appLabel string, cluster intent.Pat
 	var listed []int
 	isRestricted := false
 	for service := range s.state.ServicesSelecting(namespace, appLabel) {
-		spec := service.Spec.(*intent.ServiceSpec)
+		spec := service.ServiceSpec()
 		if record == nil || !spec.HasSidecar() || !s.state.IsAppOnCluster(service.Path.Group(), spec.App, record) {
 			continue
 		}

@@ -170,7 +170,7 @@ func (c *policyDiff) targets(units []intent.Path) []*target {
 				if clusters == nil {
 					clusters = st.ServerClusters(unit)
 				}
-				add(st.Namespace(path), []string{unit.Spec.(*intent.ServiceSpec).AppLabel}, clusters)
+				add(st.Namespace(path), []string{unit.ServiceSpec().AppLabel}, clusters)
 			case unit.Kind() == intent.KindIstioResource, unit.Kind() == intent.KindGeneratorResult:
 				if policies := c.policiesOf(st, unit); len(policies) > 0 {
 					clusters := c.changedClusters(st, path)
@@ -247,7 +247,7 @@ func (c *policyDiff) addSelected(policy rawPolicy, clusters []intent.Path, add f
 		return
 	}
 	for group := range c.old.List(intent.KindGroup, "") {
-		namespace, on := group.Spec.(*intent.GroupSpec).Namespace, meshWide
+		namespace, on := group.GroupSpec().Namespace, meshWide
 		if namespace == policy.Namespace {
 			on = clusters
 		}
@@ -255,17 +255,17 @@ func (c *policyDiff) addSelected(policy rawPolicy, clusters []intent.Path, add f
 			continue
 		}
 		for service := range c.old.List(intent.KindService, group.Path) {
-			addIfSelected(namespace, []string{service.Spec.(*intent.ServiceSpec).AppLabel}, state.CommonClusters(c.old.ServerClusters(service), on))
+			addIfSelected(namespace, []string{service.ServiceSpec().AppLabel}, state.CommonClusters(c.old.ServerClusters(service), on))
 		}
 	}
 }
 
 func rootOf(cluster *intent.Object) string {
-	return plan.RootNamespace(cluster.Spec.(*intent.ClusterSpec))
+	return plan.RootNamespace(cluster.ClusterSpec())
 }
 
 func revisionOf(cluster *intent.Object) string {
-	return cmp.Or(cmp.Or(cluster.Spec.(*intent.ClusterSpec).Istio, &intent.IstioInstall{}).Revision, "default")
+	return cmp.Or(cmp.Or(cluster.ClusterSpec().Istio, &intent.IstioInstall{}).Revision, "default")
 }
 
 // A clusterList identifies a list of clusters by its memory. Apps with the same placement share theirs.
@@ -408,9 +408,9 @@ func (c *policyDiff) protectionOf(st *state.State, t *target, cluster intent.Pat
 	if record == nil {
 		return p
 	}
-	p.cluster = record.Spec.(*intent.ClusterSpec)
+	p.cluster = record.ClusterSpec()
 	for _, service := range selectingServices(st, t) {
-		if st.IsAppOnCluster(service.Path.Group(), service.Spec.(*intent.ServiceSpec).App, record) {
+		if st.IsAppOnCluster(service.Path.Group(), service.ServiceSpec().App, record) {
 			p.addService(c.diff, service, record)
 		}
 	}
@@ -457,12 +457,12 @@ func isRetired(d *diff.Diff, unit *intent.Object) bool {
 	if unit == nil || unit.Kind() != intent.KindService || d.New.Get(unit.Path) != nil {
 		return false
 	}
-	spec, namespace := unit.Spec.(*intent.ServiceSpec), d.Old.Namespace(unit.Path)
+	spec, namespace := unit.ServiceSpec(), d.Old.Namespace(unit.Path)
 	placesApp := func(group *intent.Object) bool {
-		return slices.ContainsFunc(group.Spec.(*intent.GroupSpec).Placements, func(p intent.Placement) bool { return p.App == spec.App })
+		return slices.ContainsFunc(group.GroupSpec().Placements, func(p intent.Placement) bool { return p.App == spec.App })
 	}
 	group := d.New.Get(unit.Path.Group())
-	if group == nil || len(group.Spec.(*intent.GroupSpec).Placements) == 0 || placesApp(group) {
+	if group == nil || len(group.GroupSpec().Placements) == 0 || placesApp(group) {
 		return false
 	}
 	isSelected := len(slices.Collect(d.New.ServicesSelecting(namespace, spec.AppLabel))) > 0

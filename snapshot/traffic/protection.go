@@ -35,7 +35,7 @@ type protection struct {
 // addService adds the policies of a service, as sidecars enforce them. Other data planes enforce the same.
 func (p *protection) addService(d *diff.Diff, service, cluster *intent.Object) {
 	u := plan.SidecarAccess(p.state, service, cluster)
-	if !service.Spec.(*intent.ServiceSpec).HasSidecar() {
+	if !service.ServiceSpec().HasSidecar() {
 		u = d.Classifier(p.state, service, plan.AllParts).ClassOf(cluster).Output().Plan
 	}
 	p.services = append(p.services, service)
@@ -79,7 +79,7 @@ const otherPort = 0
 func (p *protection) ports() []int {
 	ports := append(portsWithOwnMode(ofType(p.policies, resource.PeerAuthentication)), otherPort)
 	for _, service := range p.services {
-		for _, port := range service.Spec.(*intent.ServiceSpec).AllPorts() {
+		for _, port := range service.ServiceSpec().AllPorts() {
 			ports = append(ports, port.PodPort())
 		}
 	}
@@ -380,7 +380,7 @@ func lostLimits(was, is *plan.Policy) (lost []string) {
 // newCallers describes the workloads that a client's policy newly admits although the client does not name
 // them, or returns "".
 func newCallers(was, is *plan.Policy, client *intent.Object) string {
-	before, named := workloadsOf(was), client.Spec.(*intent.ClientSpec).Namespaces
+	before, named := workloadsOf(was), client.ClientSpec().Namespaces
 	if len(before) == 0 {
 		return ""
 	}
@@ -425,7 +425,7 @@ type exposure struct{ isExposed, limitsAddresses, needsToken bool }
 
 func (p *protection) exposureAt(port int) (e exposure) {
 	for _, service := range p.services {
-		spec := service.Spec.(*intent.ServiceSpec)
+		spec := service.ServiceSpec()
 		if slices.ContainsFunc(spec.AllPorts(), func(p intent.ServicePort) bool { return p.PodPort() == port }) {
 			e.isExposed = e.isExposed || spec.ExternalSupport
 			e.limitsAddresses = e.limitsAddresses || p.state.RestrictsAddresses(service)

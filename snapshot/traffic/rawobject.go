@@ -62,7 +62,7 @@ func (s *graphBuilder) rawObjects(cluster intent.Path, resources []*intent.Objec
 		if !isDelivered(s.state, unit, record) {
 			continue
 		}
-		key := rawKey{unit.Path, record.Spec.(*intent.ClusterSpec).ClusterDomain}
+		key := rawKey{unit.Path, record.ClusterSpec().ClusterDomain}
 		configs, isKnown := s.raw[key]
 		if !isKnown {
 			configs = diff.Generate(s.state, unit, record).Configs

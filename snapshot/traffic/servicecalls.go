@@ -53,7 +53,7 @@ func (c *serviceCalls) callersOf(o *intent.Object) (out []caller) {
 	client := plan.NewClient(c.state, o)
 	labels := plan.Labels(client.Spec.AppLabel)
 	for other := range c.state.List(intent.KindClient, c.service.Path) {
-		spec := other.Spec.(*intent.ClientSpec)
+		spec := other.ClientSpec()
 		if spec.App == client.Spec.App && spec.ServiceAccount == client.Spec.ServiceAccount && spec.AppLabel != client.Spec.AppLabel &&
 			intent.ClientGroup(other) == intent.ClientGroup(o) {
 			labels = nil
@@ -66,7 +66,7 @@ func (c *serviceCalls) callersOf(o *intent.Object) (out []caller) {
 }
 
 func (c *serviceCalls) addClient(client *intent.Object, ports []intent.ServicePort) {
-	node := c.appNode(intent.ClientGroup(client), client.Spec.(*intent.ClientSpec).App)
+	node := c.appNode(intent.ClientGroup(client), client.ClientSpec().App)
 	clusters := c.state.ClientClusters(client)
 	if len(clusters) == 0 && !plan.IsIngressClient(c.state, client) && c.canSee("", c.service.Path, client.Path) {
 		for _, port := range ports {
@@ -182,8 +182,8 @@ func (c *serviceCalls) addRawRoutes(way *response.Way, r *plan.CallerRoutes, fro
 // wayFromAddresses returns the way of a client that runs on no cluster. It may run outside the mesh, and be
 // recognized by its addresses, if the service accepts calls without an identity.
 func (c *serviceCalls) wayFromAddresses(client *intent.Object, port intent.ServicePort) response.Way {
-	spec := client.Spec.(*intent.ClientSpec)
-	if len(spec.CIDRs) == 0 || len(spec.Namespaces) > 0 || len(c.servers) == 0 || c.service.Spec.(*intent.ServiceSpec).TLSMode() == intent.TLSMutual {
+	spec := client.ClientSpec()
+	if len(spec.CIDRs) == 0 || len(spec.Namespaces) > 0 || len(c.servers) == 0 || c.service.ServiceSpec().TLSMode() == intent.TLSMutual {
 		return response.Way{Problems: []string{"the calling app runs on no cluster"}}
 	}
 	return c.plaintextWay(c.servers[0], port, client.Path)
@@ -231,7 +231,7 @@ func (c *serviceCalls) addOthers(ports []intent.ServicePort) {
 func (c *serviceCalls) addNeighbors(node string, ports []intent.ServicePort) {
 	var clients []plan.Client
 	var whole []string
-	isMutual := c.service.Spec.(*intent.ServiceSpec).TLSMode() == intent.TLSMutual
+	isMutual := c.service.ServiceSpec().TLSMode() == intent.TLSMutual
 	for o := range c.state.List(intent.KindClient, c.service.Path) {
 		if client := plan.NewClient(c.state, o); client.ServiceAccount == "" {
 			whole = append(whole, client.Namespaces...)
@@ -273,11 +273,11 @@ func (c *serviceCalls) mayAdmitOthers(cluster intent.Path) bool {
 	if !intent.RestrictsCallers(c.service) {
 		return true
 	}
-	if !c.service.Spec.(*intent.ServiceSpec).HasSidecar() {
+	if !c.service.ServiceSpec().HasSidecar() {
 		return false
 	}
 	for client := range c.state.List(intent.KindClient, c.service.Path) {
-		if len(client.Spec.(*intent.ClientSpec).CIDRs) > 0 {
+		if len(client.ClientSpec().CIDRs) > 0 {
 			return true
 		}
 	}
@@ -302,7 +302,7 @@ func (c *serviceCalls) addIngress() {
 				addUnevaluated(&way, c.unevaluatedAtGateway(cluster, in.Gateway)...)
 			}
 			from := c.otherNode(response.NodeOutside, "outside the mesh")
-			key := callKey{from: from, to: c.to, host: in.Host, port: in.Port, paths: c.service.Spec.(*intent.ServiceSpec).PathPrefix()}
+			key := callKey{from: from, to: c.to, host: in.Host, port: in.Port, paths: c.service.ServiceSpec().PathPrefix()}
 			c.add(key, c.service.Path, in.Service.Protocol, cluster, way)
 		}
 	}
@@ -401,5 +401,5 @@ func (c *serviceCalls) unevaluatedAtEastWestGateway(cluster intent.Path) []respo
 }
 
 func clusterSpec(st *state.State, cluster intent.Path) *intent.ClusterSpec {
-	return st.Get(cluster).Spec.(*intent.ClusterSpec)
+	return st.Get(cluster).ClusterSpec()
 }

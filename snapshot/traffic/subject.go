@@ -77,7 +77,7 @@ func (w *workload) labels() map[string]string {
 func (w *workload) likelyLabel() string { return cmp.Or(w.appLabel, "app="+w.name) }
 
 func (w *workload) isAppOf(client *intent.Object) bool {
-	return client.Spec.(*intent.ClientSpec).App == w.name && intent.ClientGroup(client) == w.group
+	return client.ClientSpec().App == w.name && intent.ClientGroup(client) == w.group
 }
 
 // clientsOfService returns the clients of all service intents that describe a service.
@@ -120,14 +120,14 @@ func (in *callQuery) findService(q *Question) (*subject, error) {
 		s.port.Port = q.Port
 		return s, nil
 	case s.isExternal():
-		spec := s.service.Spec.(*intent.ExternalServiceSpec)
+		spec := s.service.ExternalServiceSpec()
 		s.host, s.port = spec.ExternalServiceName, intent.ServicePort{Port: cmp.Or(q.Port, spec.Port), Protocol: spec.Protocol}
 		return s, nil
 	}
 	s.host = s.known.Host(s.service)
-	number, others := cmp.Or(q.Port, s.service.Spec.(*intent.ServiceSpec).Port), []string(nil)
+	number, others := cmp.Or(q.Port, s.service.ServiceSpec().Port), []string(nil)
 	for _, part := range append([]*intent.Object{s.service}, s.known.IntentsOfService(s.service)...) {
-		for _, port := range part.Spec.(*intent.ServiceSpec).AllPorts() {
+		for _, port := range part.ServiceSpec().AllPorts() {
 			if port.Port == number {
 				s.service, s.port = part, port
 				return s, nil
@@ -203,7 +203,7 @@ func (in *callQuery) findApp(s *subject, word string) (workload, error) {
 	}
 	if !s.isExternal() {
 		for _, client := range clientsOfService(s.known, s.service) {
-			w := workload{group: intent.ClientGroup(client), name: client.Spec.(*intent.ClientSpec).App}
+			w := workload{group: intent.ClientGroup(client), name: client.ClientSpec().App}
 			if w.name == name {
 				add(asClient, w)
 			} else if client.Path.Name() == name {
@@ -213,7 +213,7 @@ func (in *callQuery) findApp(s *subject, word string) (workload, error) {
 		}
 	}
 	for g := range s.known.List(intent.KindGroup, "") {
-		isPlaced := slices.ContainsFunc(g.Spec.(*intent.GroupSpec).Placements, func(p intent.Placement) bool { return p.App == name })
+		isPlaced := slices.ContainsFunc(g.GroupSpec().Placements, func(p intent.Placement) bool { return p.App == name })
 		switch w, isOfService := (workload{group: g.Path, name: name}), g.Path == s.servicePath().Group(); {
 		case !isPlaced && !isOfService && spelling == "" || !in.canRead(g.Path):
 		case !isPlaced:
@@ -309,7 +309,7 @@ func (in *callQuery) describeApp(s *subject) {
 	if group == nil {
 		return
 	}
-	spec := group.Spec.(*intent.GroupSpec)
+	spec := group.GroupSpec()
 	w.namespace, w.account = cmp.Or(w.namespace, spec.Namespace), cmp.Or(w.account, spec.ServiceAccounts[w.name])
 	if !in.canRead(w.group) || w.account != "" && w.appLabel != "" {
 		return
@@ -320,7 +320,7 @@ func (in *callQuery) describeApp(s *subject) {
 		}
 	}
 	for service := range s.known.List(intent.KindService, w.group) {
-		if spec := service.Spec.(*intent.ServiceSpec); spec.App == w.name {
+		if spec := service.ServiceSpec(); spec.App == w.name {
 			w.appLabel = cmp.Or(w.appLabel, spec.AppLabel)
 		}
 	}

@@ -102,7 +102,7 @@ func (t *trace) missingObjects() []*intent.Object {
 		}
 		return t.newExternalService()
 	}
-	spec, client := t.service.Spec.(*intent.ServiceSpec), t.app.clientIn(st, t.service)
+	spec, client := t.service.ServiceSpec(), t.app.clientIn(st, t.service)
 	q := t.request.normalized(clusterSpec(t.latest, t.cluster))
 	if t.unlisted != nil {
 		q = *t.unlisted
@@ -136,7 +136,7 @@ func (t *trace) missingObjects() []*intent.Object {
 func (s *subject) newClient() *intent.ClientSpec {
 	w := &s.app
 	spec := &intent.ClientSpec{App: w.name, AppLabel: w.likelyLabel(), Namespaces: []string{}, CIDRs: []string{}}
-	if g := s.known.Get(w.group); g != nil && g.Spec.(*intent.GroupSpec).ServiceAccounts[w.name] != w.account {
+	if g := s.known.Get(w.group); g != nil && g.GroupSpec().ServiceAccounts[w.name] != w.account {
 		spec.ServiceAccount = w.account
 	}
 	if w.group != s.service.Path.Group() {
@@ -150,11 +150,11 @@ func (s *subject) newClient() *intent.ClientSpec {
 func (t *trace) newExternalService() []*intent.Object {
 	spec := intent.ExternalServiceSpec{ExternalServiceName: t.host, Port: t.port.Port, Protocol: t.port.Protocol}
 	others := t.externalServicesIn(t.known)
-	if t.service != nil && t.service.Spec.(*intent.ExternalServiceSpec).Port == t.port.Port {
+	if t.service != nil && t.service.ExternalServiceSpec().Port == t.port.Port {
 		others = append(others, t.service)
 	}
 	if len(others) > 0 {
-		if spec = *others[0].Spec.(*intent.ExternalServiceSpec); spec.HasCredentials() || !t.canRead(others[0].Path) {
+		if spec = *others[0].ExternalServiceSpec(); spec.HasCredentials() || !t.canRead(others[0].Path) {
 			return nil
 		}
 		if spec.AppLabel != "" {

@@ -116,7 +116,7 @@ func (c *chainHub) measureChanges() {
 			c.atMost("lines of its plan", 50)
 		})
 		c.measure("an access point for all shops: CPU, ms", 1000, func() { c.putOne(accessPoint(n), "") })
-		group.Object.Spec.(*intent.GroupSpec).ServiceAccounts = map[string]string{"central-0": fmt.Sprint("account-", n)}
+		group.Object.GroupSpec().ServiceAccounts = map[string]string{"central-0": fmt.Sprint("account-", n)}
 		c.measure("the group, dry run: CPU, ms", 1000, func() { c.putOne(group, "?dryRun=true") })
 		c.measure("the group of all services: CPU, ms", 1000, func() { c.putOne(group, "") })
 	}

@@ -229,7 +229,7 @@ func (v *validator) addWarnings(ctx context.Context, assumed *assumptions) error
 	st := v.store.state
 	for p, d := range byPath {
 		if o := st.Get(p); o != nil && p.Kind() == intent.KindGroup {
-			v.checkAccounts(d, o.Spec.(*intent.GroupSpec))
+			v.checkAccounts(d, o.GroupSpec())
 		}
 	}
 	warnings, unanalyzed, err := lint.FirstWriteWarnings(ctx, st, slices.Sorted(maps.Keys(byPath)))
@@ -250,7 +250,7 @@ func (v *validator) addWarnings(ctx context.Context, assumed *assumptions) error
 			name += " on " + st.DescribeClusters(w.Clusters)
 		}
 		if app, group := appOf(st.Get(w.Intent)); app != "" && strings.Contains(w.Message, "app "+app+" ") && st.Get(group) != nil {
-			if placed := placedApps(st.Get(group).Spec.(*intent.GroupSpec)); !slices.Contains(placed, app) {
+			if placed := placedApps(st.Get(group).GroupSpec()); !slices.Contains(placed, app) {
 				pointer, advice = "/spec/app", suggest(app, placed, "")
 			}
 		}

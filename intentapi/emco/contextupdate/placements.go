@@ -33,7 +33,7 @@ func place(ctx context.Context, groups []intent.Path, desired placementFunc) (ma
 			return nil, err
 		}
 
-		spec := *stored.Spec.(*intent.GroupSpec)
+		spec := *stored.GroupSpec()
 		placements, err := desired(st, path, &spec)
 		if err != nil || samePlacements(placements, spec.Placements) {
 			return nil, err
