@@ -48,3 +48,34 @@ func TestBuildMutualTLS(t *testing.T) {
 		}
 	}
 }
+
+// TestIngressOfSharedService checks that an ingress routes to other clusters only if the service has the
+// entries for that, which needs the target ports of all its intents.
+func TestIngressOfSharedService(t *testing.T) {
+	type result struct {
+		Host    string
+		Entries int
+	}
+	for targetPort, want := range map[int]result{0: {"svc0.shop.svc.cluster.local", 0}, 9090: {"svc0.shop.ingress.meshwright", 1}} {
+		store := fleettest.NewMemoryStore()
+		for i := range 2 {
+			cluster := fleettest.ClusterSpec(i)
+			cluster.Gateways = append(cluster.Gateways, intent.Gateway{Name: "ingressgateway", Role: intent.Ingress})
+			store.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(i), cluster))
+		}
+		group := fleettest.GroupSpec("shop", 0, 1)
+		group.Placements[0].Clusters = fleettest.ClusterRefs(0, 1)
+		store.MustApply(t, fleettest.GroupOps(t, 0, group)...)
+
+		exposed, other := fleettest.ServiceSpec(0), fleettest.ServiceSpec(0)
+		exposed.TargetPort, exposed.ExternalSupport, exposed.ExternalName, exposed.Scope = 8080, true, "shop.example.com", intent.ScopeFleet
+		other.Port, other.TargetPort = 9090, targetPort
+		_, st, _ := store.MustChange(t, fleettest.PutOp(t, fleettest.ServicePath(0, 0), exposed), fleettest.PutOp(t, fleettest.ServicePath(0, 1), other))
+
+		unit := plan.Build(st, st.Get(fleettest.ServicePath(0, 0)), st.Get(fleettest.ClusterPath(0)))
+		got := result{unit.Inbound.Ingress.Listeners[0].HTTP[0].Destinations[0].Host, len(unit.Service.IngressEntries)}
+		if got != want {
+			t.Errorf("target port %d: got %+v, want %+v", targetPort, got, want)
+		}
+	}
+}

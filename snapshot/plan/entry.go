@@ -136,6 +136,9 @@ func (p *service) ingressReachesOtherClusters() bool {
 // client with a sidecar, and so on any in scope. Each cluster must expose the service itself: only then
 // do its pods have the policies that admit gateways, and that check the tokens and addresses of their callers.
 func (p *service) hasSpanningIngress() bool {
+	if p.merged != nil && !p.merged.hasSpanningIngress() {
+		return false // the entries that the routes would need depend on all intents of the service
+	}
 	hasPeers := len(p.servers) > 1
 	if p.isFormer {
 		hasPeers = len(p.servers) > 0 && p.visibility.Scope() != intent.ScopeDefault

@@ -77,9 +77,10 @@ type service struct {
 	intent      *intent.Object
 	intents     []*intent.Object    // that describe the service, in path order
 	overlapping []*intent.Object    // other services on this cluster that select the same pods, in path order
-	spec        *intent.ServiceSpec // the merged spec of the services
+	spec        *intent.ServiceSpec // the merged spec of the intents
 	cluster     *intent.Object
 	clusterSpec *intent.ClusterSpec
+	merged      *service // set by ofIntent: the service with all its intents
 
 	visibility state.Visibility
 	servers    []intent.Path // that are in scope for callers on this cluster
@@ -230,6 +231,7 @@ func (p *service) ofIntent() *service {
 		return p
 	}
 	own, spec := *p, *p.intent.ServiceSpec()
+	own.merged = p
 	spec.Management = p.spec.Management // callers use the same TLS mode for all ports
 	own.intents, own.spec, own.Ports = []*intent.Object{p.intent}, &spec, spec.AllPorts()
 	if own.IsLocal {
