@@ -13,7 +13,7 @@ import (
 	"github.com/meshwright/meshwright/internal/rules"
 )
 
-// acknowledgeAll has an istiod take exactly the current configuration of its cluster, and stores that.
+// confirmAll has an istiod take exactly the current configuration of its cluster, and stores that.
 func (s *server) confirmAll(c *clusters.Connection, cluster string) {
 	s.t.Helper()
 	s.acknowledgeAll(c, cluster)

@@ -90,7 +90,7 @@ func newHostileTenant(t *testing.T, roll fleettest.Dice, victim *victimHistory) 
 	return h
 }
 
-// classesOf returns a text, and other ways to mean the same host or address.
+// variantsOf returns a text, and other ways to mean the same host or address.
 func variantsOf(text string) []string {
 	if a, err := netip.ParseAddr(text); err == nil {
 		return []string{text, netip.PrefixFrom(a, 8).Masked().String()}

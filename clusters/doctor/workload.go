@@ -89,7 +89,7 @@ func (e *checks) checkAccounts(w workload, pods []intent.PodFacts) {
 		"Pods with the label %s run as %s, and the intent says %s, so %s.", describePods(w.Workload), pods[i].ServiceAccount, w.account, effect)
 }
 
-// checkAgreement compares a Kubernetes Service with its service.
+// checkService compares a Kubernetes Service with its service.
 func (e *checks) checkService(w workload, s *intent.ServiceFacts) {
 	name := w.Namespace + "/" + w.Service
 	const correctSelector = "Correct the Service's selector, or appLabel."

@@ -84,7 +84,7 @@ func addService(s *plan.Service, out output) {
 	}
 }
 
-// addService adds the policies and exposures of one service.
+// addInbound adds the policies and exposures of one service intent.
 func addInbound(in *plan.Inbound, out output) {
 	if in.MutualTLS != nil {
 		addPeerAuthentication(in, out)
