@@ -45,16 +45,23 @@ func (r clockReading) timeAt(at time.Time) time.Time { return r.time.Add(at.Sub(
 // localTime returns the time of this node's clock at a moment.
 func (c *storeClock) localTime(at time.Time) time.Time { return at.Add(c.offset).Round(0) }
 
+// timeAt is like localTime, but returns the members' median time if this node's clock is wrong.
+func (c *storeClock) timeAt(at time.Time) time.Time {
+	if median := c.median.Load(); median != nil && c.localTime(at).Sub(median.timeAt(at)).Abs() > maxClockError {
+		return median.timeAt(at)
+	}
+	return c.localTime(at)
+}
+
+// Now returns the time at which to decide a write. It is correct as long as the clocks of most members are.
+func (s *Store) Now() time.Time { return s.clock.timeAt(time.Now()) }
+
 // StoreLogs stores entries. raft has set their time when this node is the leader, and
 // replicates and applies them as they are stored.
 func (c *storeClock) StoreLogs(logs []*raft.Log) error {
-	if median := c.median.Load(); c.isLeader() {
+	if c.isLeader() {
 		for _, l := range logs {
-			at := l.AppendedAt
-			l.AppendedAt = c.localTime(at)
-			if median != nil && l.AppendedAt.Sub(median.timeAt(at)).Abs() > maxClockError {
-				l.AppendedAt = median.timeAt(at)
-			}
+			l.AppendedAt = c.timeAt(l.AppendedAt)
 		}
 	}
 	return c.LogStore.StoreLogs(logs)

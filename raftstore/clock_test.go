@@ -63,6 +63,9 @@ func TestLeaderWithWrongClock(t *testing.T) {
 				if got := metricstest.Values(t, metrics)["meshwright_raftstore_clock_offset_seconds"]; got < ahead.Seconds()-1 || got > ahead.Seconds()+1 {
 					t.Errorf("clock_offset_seconds is %v, want %v", got, ahead.Seconds())
 				}
+				if off := time.Since(all[2].Now()); off.Abs() > 2*maxClockError {
+					t.Errorf("the node decides writes with a time that is wrong by %s", off)
+				}
 				mustClose(t, all[2])
 				var rejection *intent.Error
 				if _, err := acquire(all[0], "second"); !errors.As(err, &rejection) {

@@ -110,6 +110,7 @@ func (n *Node) newAPI() (*intentapi.API, error) {
 	c.Member, c.Orchestrators, c.DNSNames = n.store.Address(), n.reporter.Reports, n.dns
 	c.Metrics = promhttp.HandlerFor(n.registry, promhttp.HandlerOpts{})
 	c.Logger, c.LogLevel, c.Registerer = n.componentLogger("intentapi"), n.logLevel, n.registry
+	c.Now = n.store.Now
 	c.AgentHubs, c.HasSuccessor = n.agentHubs(), n.xds.HasSuccessor
 	c.RateLimit, c.HasPrometheus = n.config.RateLimit, n.config.PrometheusURL != ""
 	if n.config.requiresRESTCredentials() {
