@@ -21,7 +21,7 @@ func (s *Store) Update(ctx context.Context, priority state.Priority, decide stat
 }
 
 // Propose puts an outcome into the log and returns its result once this node has
-// applied it. Set shows the result from then on.
+// applied it. State shows the result from then on.
 //
 // The error is that of [state.State.Apply], [intent.ErrUnavailable] (the outcome was not
 // applied and may be repeated) or [intent.ErrUnknownOutcome] (it may have been
@@ -70,6 +70,7 @@ const chunkBytes = MaxEntryBytes / 4
 
 // submitInChunks is like submit for an entry of any size. Nothing changes before the last chunk.
 func (s *Store) submitInChunks(ctx context.Context, entry []byte, traceParent string) (state.Result, error) {
+	ctx = context.WithoutCancel(ctx) // abandoned chunks would occupy the memory of all members
 	chunk := state.Chunk{ID: newID()}
 	for ; len(entry) > chunkBytes; chunk.Number++ {
 		chunk.Data, entry = entry[:chunkBytes], entry[chunkBytes:]

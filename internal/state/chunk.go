@@ -23,7 +23,7 @@ const chunkTimeout = 30 * time.Minute
 func (s *State) applyChunk(c Chunk, at time.Time) (*State, Result, error) {
 	next, unchanged := s.withoutCaches(), Result{Revision: s.revision}
 	if !c.IsLast {
-		c.At = NormalizeTime(at)
+		c.At = later(NormalizeTime(at), s.at) // chunks expire by the time of the State
 		next.chunks = append(slices.Clip(s.chunks), c)
 		return next, unchanged, nil
 	}

@@ -97,7 +97,9 @@ func (c *stagedStates) after(outcomes ...*Outcome) *stagedStates {
 	defer c.mu.Unlock()
 	next := &stagedStates{}
 	for rollout, known := range c.byRollout {
-		if len(known.missed)+len(outcomes) <= maxMissedOutcomes {
+		endsRollout := func(o StoredObject) bool { return o.Path == rollout && !IsActiveRollout(o.Body) }
+		hasEnded := slices.ContainsFunc(outcomes, func(o *Outcome) bool { return slices.ContainsFunc(o.Objects, endsRollout) })
+		if !hasEnded && len(known.missed)+len(outcomes) <= maxMissedOutcomes {
 			next.put(rollout, stagedState{known.state, slices.Concat(known.missed, outcomes)})
 		}
 	}

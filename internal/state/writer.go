@@ -43,8 +43,14 @@ const (
 	UrgentPriority
 )
 
-// maxAttempts limits how often a write without a deadline is decided.
-const maxAttempts = 1000
+const (
+	// maxAttempts limits how often a write without a deadline is decided.
+	maxAttempts = 1000
+
+	// A write of more than largeWrite objects gives up earlier, because each attempt can add megabytes to the log.
+	largeWrite       = 1000
+	maxLargeAttempts = 10
+)
 
 // A Writer commits the writes of one node with optimistic concurrency control.
 type Writer struct {
@@ -67,7 +73,7 @@ func (w *Writer) Update(ctx context.Context, priority Priority, decide DecideFun
 	defer w.dequeue(write)
 
 	hasCaughtUp := false
-	for range maxAttempts {
+	for attempt, limit := 0, maxAttempts; attempt < limit; attempt++ {
 		st := w.log.State().WithReadSet()
 		outcome, err := decide(st)
 		precondition := Precondition{Sequence: st.recent.sequence, Reads: st.reads.close()}
@@ -79,6 +85,9 @@ func (w *Writer) Update(ctx context.Context, priority Priority, decide DecideFun
 			return Result{Revision: st.revision}, nil
 		case err == nil && !outcome.isEmpty():
 			outcome.Precondition = precondition
+			if len(outcome.Objects) > largeWrite {
+				limit = maxLargeAttempts
+			}
 			if result, err := w.commit(ctx, write, outcome); !errors.Is(err, ErrStale) {
 				return result, err
 			}
