@@ -80,5 +80,5 @@ func (r *RolloutSpec) HasProject(project Path) bool { return slices.Contains(r.P
 
 // Writes reports whether the rollout writes or deletes the object at a path.
 func (r *RolloutSpec) Writes(p Path) bool {
-	return slices.ContainsFunc(r.Ops, func(op Op) bool { return op.Path == p || op.Cascade && p.IsDeletedWith(op.Path) })
+	return slices.ContainsFunc(r.Ops, func(op Op) bool { return op.Path == p || op.Method == Delete && op.Cascade && p.IsDeletedWith(op.Path) })
 }

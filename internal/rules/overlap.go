@@ -103,20 +103,12 @@ func divertedOps(overlaps []Overlap, superseded []intent.Path) map[int]intent.Ef
 	return out
 }
 
-// Conflict returns the error for a write that has the overlap and asks for a rollout of its own, or nil.
-func (o Overlap) Conflict() error {
-	if len(o.Overriding) == 0 {
-		return nil
-	}
-	return intent.Errorf(intent.Conflict, "rollout %s changes the same objects differently: wait for it to end, or abort it", o.Rollout.Path.Name())
-}
-
 // amendRollout takes the objects out of a rollout that a command has overridden or withdrawn. The
 // rest goes on: a folder may arrive in several commands, and the later ones still repeat that rest.
 func (tx *txn) amendRollout(c Command, o Overlap) error {
 	p, r := o.Rollout.Path, *o.Rollout.RolloutSpec()
-	if c.Rollout != nil && o.Conflict() != nil {
-		return o.Conflict()
+	if c.Rollout != nil && len(o.Overriding) > 0 {
+		return intent.Errorf(intent.Conflict, "rollout %s changes the same objects differently: wait for it to end, or abort it", p.Name())
 	}
 	if len(o.Repeated) > 0 && r.Progress.Phase == waves.RollingBack {
 		err := intent.Errorf(intent.Conflict, "rollout %s is rolling this change back: correct the change, or wait for the rollback to end", p.Name())
@@ -173,7 +165,7 @@ func (tx *txn) amendRollouts(c Command, overlaps []Overlap) error {
 			return err
 		}
 	}
-	if err := tx.abortUnauthorizedRollouts(c.By); err != nil {
+	if err := tx.abortUnauthorizedRollouts(c); err != nil {
 		return err
 	}
 	if err := tx.carryRollouts(c); err != nil {

@@ -47,7 +47,18 @@ func resolveRollout(st *state.State, p intent.Path, r intent.RolloutSpec) (inten
 		r.Resolved.Ops = append(r.Resolved.Ops, op)
 	}
 	r.Resolved.Keys = tx.Outcome().Writes
-	return r, nil
+	return r, checkRolloutSize(&r)
+}
+
+// maxRolloutBytes lets a rollout, with its later events, fit into one block of a snapshot or a backup.
+const maxRolloutBytes = 3 << 20
+
+func checkRolloutSize(r *intent.RolloutSpec) error {
+	encoded, err := intent.CBOREncoding.Marshal(r)
+	if len(encoded) > maxRolloutBytes {
+		return intent.Errorf(intent.Invalid, "the rollout changes %d objects and exceeds %d MiB: split the change into several rollouts", len(r.Resolved.Ops), maxRolloutBytes>>20)
+	}
+	return err
 }
 
 // checkSameEffect requires that a resolved rollout has the same effect on a State with the changes of other rollouts.
@@ -243,16 +254,7 @@ func (tx *txn) carryRollouts(c Command) error {
 	if len(changed) == 0 {
 		return nil
 	}
-	// The rules accept a cluster without reading the intents that conflict there, so its read set says too little.
-	startsQuarantine := c.Kind == Quarantine && !c.Quarantine.IsRelease
-	writesCluster := !startsQuarantine && slices.ContainsFunc(changed, func(p intent.Path) bool { return p.Kind() == intent.KindCluster })
-	// The limits that a rollout writes depend on objects of its group whose own rules read nothing of the rollout.
-	inSameGroup := tx.next.RolloutsAt(changed...)
-	affected := slices.DeleteFunc(tx.next.ActiveRollouts(), func(o *intent.Object) bool {
-		return !writesCluster && !slices.Contains(inSameGroup, o) && !tx.next.MayDependOn(o)
-	})
-
-	for _, o := range affected {
+	for _, o := range tx.affectedRollouts(c, changed) {
 		if err := tx.carryRollout(c, o, changed); err != nil {
 			if err := tx.supersede(o.Path, *o.RolloutSpec(), c, err); err != nil {
 				return err
@@ -260,6 +262,20 @@ func (tx *txn) carryRollouts(c Command) error {
 		}
 	}
 	return nil
+}
+
+// affectedRollouts returns the active rollouts whose resolved change may depend on the changed objects.
+func (tx *txn) affectedRollouts(c Command, changed []intent.Path) []*intent.Object {
+	// The limits that a rollout writes depend on objects of its group whose own rules read nothing of the rollout.
+	nearby := tx.next.RolloutsAt(changed...)
+	if c.Kind == Quarantine && !c.Quarantine.IsRelease {
+		return nearby // reading other rollouts would let them delay the quarantine
+	}
+	// The rules accept a cluster without reading the intents that conflict there, so its read set says too little.
+	writesCluster := slices.ContainsFunc(changed, func(p intent.Path) bool { return p.Kind() == intent.KindCluster })
+	return slices.DeleteFunc(tx.next.ActiveRollouts(), func(o *intent.Object) bool {
+		return !writesCluster && !slices.Contains(nearby, o) && !tx.next.MayDependOn(o)
+	})
 }
 
 // carryRollout updates the resolved change of a rollout, or returns why the command contradicts the rollout.

@@ -33,11 +33,14 @@ func setAuthor(s *state.State, r *intent.RolloutSpec, c Command) {
 }
 
 // abortUnauthorizedRollouts rolls back the rollouts whose authors have lost a role.
-func (tx *txn) abortUnauthorizedRollouts(by string) error {
+func (tx *txn) abortUnauthorizedRollouts(c Command) error {
+	if c.Kind == Quarantine {
+		return nil // it changes no role binding, and must not depend on the rollouts of tenants
+	}
 	for _, o := range tx.next.ActiveRollouts() {
 		r := o.RolloutSpec()
 		if reason := tx.lostRole(r); reason != "" && r.Progress.Phase != waves.RollingBack {
-			if err := tx.moveRollout(o.Path, *r, waves.Event{Action: waves.Abort, By: by, Reason: reason}); err != nil {
+			if err := tx.moveRollout(o.Path, *r, waves.Event{Action: waves.Abort, By: c.By, Reason: reason}); err != nil {
 				return err
 			}
 		}

@@ -19,12 +19,12 @@ func (s *State) RolloutsInShare(share intent.Path) []*intent.Object {
 
 // rolloutsBy returns the rollouts with an index value, oldest first. Their progress does not become part of the read set.
 func (s *State) rolloutsBy(index Index, value string) []*intent.Object {
-	s.reads.add(kindKey(intent.KindRollout))
-	if s.Len(intent.KindRollout) == 0 {
+	paths := slices.Collect(s.Lookup(index, value))
+	if len(paths) == 0 {
 		return nil
 	}
-	s = s.untracked()
-	return slices.SortedFunc(s.objectsAt(s.Lookup(index, value)), compareRollouts)
+	s.reads.add(kindKey(intent.KindRollout))
+	return slices.SortedFunc(s.untracked().objectsAt(slices.Values(paths)), compareRollouts)
 }
 
 // ActiveRollouts returns the rollouts that have not ended, oldest first.
