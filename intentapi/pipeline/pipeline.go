@@ -18,7 +18,7 @@ var stages = []func(context.Context, *write) error{
 	pruneChildren,
 	leaveDeletionsToRollouts,
 
-	// Apply them to a copy of the state.
+	// Apply them to a copy of the state. The rules cover idempotency keys, roles, references and quotas.
 	applyRules,
 	replaceRollouts,
 
@@ -31,6 +31,7 @@ var stages = []func(context.Context, *write) error{
 	// Decide how the clusters receive it, and whether the author must confirm.
 	planRollout,
 	guardLosses,
+	checkImmediateChanges,
 }
 
 // warners run once the write is committed, or at the end of a dry run. They can't reject it.

@@ -1,6 +1,7 @@
 package pipeline
 
 import (
+	"fmt"
 	"runtime"
 	"slices"
 	"strings"
@@ -20,6 +21,7 @@ import (
 var (
 	admin   = Caller{Identity: access.Unrestricted}
 	service = fleettest.ServicePath(0, 0)
+	inWaves = Options{Strategy: &waves.Strategy{Waves: []waves.Wave{{Percent: 100}}}}
 )
 
 // hub is a pipeline with a service on cluster c0, and its client on c1.
@@ -97,7 +99,6 @@ func TestIndependentWritesDontConflict(t *testing.T) {
 }
 
 func TestWriteDuringRollout(t *testing.T) {
-	inWaves := Options{Strategy: &waves.Strategy{Waves: []waves.Wave{{Percent: 100}}}}
 	second := fleettest.PutOp(t, service+"/clients/d", fleettest.ClientSpec())
 	for name, test := range map[string]struct {
 		ops  func(hub) []intent.Op
@@ -108,6 +109,9 @@ func TestWriteDuringRollout(t *testing.T) {
 		"a correction":    {func(h hub) []intent.Op { return []intent.Op{h.allow("POST")} }, "Superseded Progressing"},
 		"a revocation":    {func(h hub) []intent.Op { return []intent.Op{h.allow("PUT"), fleettest.RemoveOp(second.Path)} }, "Progressing d"},
 		"another service": {func(h hub) []intent.Op { return append(fleettest.ServiceOps(t, 0, 1), h.allow("PUT")) }, "Progressing Progressing"},
+		"a deletion that allows more": {func(hub) []intent.Op {
+			return []intent.Op{fleettest.PutOp(t, service+"/clients/c", fleettest.ClientSpec()), fleettest.RemoveOp(service + "/clients/c/access-points/ap")}
+		}, "Superseded Progressing"},
 		"a new cluster": {func(h hub) []intent.Op {
 			return append(fleettest.ServiceOps(t, 0, 1), h.allow("PUT"), fleettest.PutOp(t, fleettest.ClusterPath(7), fleettest.ClusterSpec(7)))
 		}, "Progressing Progressing c7"},
@@ -116,7 +120,7 @@ func TestWriteDuringRollout(t *testing.T) {
 			h := newHub(t)
 			h.mustSubmit(Options{}, second)
 			h.mustSubmit(inWaves, h.allow("PUT"))
-			result := h.mustSubmit(inWaves, test.ops(h)...)
+			result := h.mustSubmit(Options{Strategy: inWaves.Strategy, Consent: Consent{ToAll: name == "a deletion that allows more"}}, test.ops(h)...)
 
 			var got []string
 			for _, o := range h.State().Rollouts() {
@@ -155,6 +159,61 @@ func TestRetiredServiceWarning(t *testing.T) {
 	group.Placements = group.Placements[1:]
 	got := newHub(t).mustSubmit(Options{}, fleettest.RemoveOp(service), fleettest.PutOp(t, fleettest.GroupPath(0), group)).Warnings
 	if want := []string{document.Name(service) + " is retired: if any of its pods still run, no policy protects them"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+// TestQuarantineIgnoresIntents commits other writes while a quarantine is being decided. None of them may delay it.
+func TestQuarantineIgnoresIntents(t *testing.T) {
+	h, attempts := newHub(t), 0
+	report := intent.ClusterStatus{Cluster: fleettest.ClusterPath(1), Snapshot: &intent.Acknowledgment{Version: "v", Revision: 1}}
+	if err := h.Run(rules.Command{Kind: rules.Acknowledge, Acknowledgments: []intent.ClusterStatus{report}}); err != nil {
+		t.Fatal(err)
+	}
+	_, err := h.Submit(t.Context(), admin, func(*state.State) (rules.Command, error) {
+		if attempts++; attempts == 1 {
+			h.mustSubmit(Options{}, fleettest.ServiceOps(t, 0, 1)...)
+			h.mustSubmit(inWaves, h.allow("PUT"))
+		}
+		return rules.Command{Kind: rules.Quarantine, Quarantine: &rules.QuarantineChange{Cluster: fleettest.ClusterPath(0)}}, nil
+	}, Options{IsUrgent: true})
+	if err != nil || attempts != 1 {
+		t.Errorf("%d attempts, and the error %v", attempts, err)
+	}
+}
+
+// TestOversizedRollout checks that a small request can't create a rollout that no snapshot could contain.
+func TestOversizedRollout(t *testing.T) {
+	h, long := newHub(t), strings.Repeat("x", 55)
+	for i := range 200 {
+		client := fleettest.ServicePath(0, i) + intent.Path("/clients/"+long)
+		ops := append(fleettest.ServiceOps(t, 0, i), fleettest.PutOp(t, client, fleettest.ClientSpec()))
+		for j := range 60 {
+			ops = append(ops, fleettest.PutOp(t, client+intent.Path(fmt.Sprint("/access-points/", long, j)), fleettest.AccessPointSpec("GET")))
+		}
+		h.MustApply(t, ops...)
+	}
+	_, err := h.Submit(t.Context(), admin, Fixed(Transaction(fleettest.RemoveOp(fleettest.GroupPath(0)))), inWaves)
+	if want := "the rollout changes 12802 objects and exceeds 3 MiB: split the change into several rollouts"; fmt.Sprint(err) != want {
+		t.Errorf("got %v, want %s", err, want)
+	}
+}
+
+// TestImmediateChangesAreGuarded deletes a service's only cluster at once, while the move to another goes in waves.
+func TestImmediateChangesAreGuarded(t *testing.T) {
+	placedOn := func(index string) intent.Op {
+		spec := fleettest.GroupSpec("shop", 0, 1)
+		spec.Placements[0].Clusters, spec.Placements[0].Selector = nil, &intent.Selector{MatchLabels: map[string]string{"index": index}}
+		return fleettest.PutOp(t, fleettest.GroupPath(0), spec)
+	}
+	h := newHub(t)
+	h.mustSubmit(Options{}, placedOn("0"))
+	move := []intent.Op{fleettest.RemoveOp(fleettest.ClusterPath(0)), placedOn("2")}
+	if got := h.mustSubmit(Options{DryRun: true}, move...).Losses; got != nil {
+		t.Errorf("without a rollout: %q", got)
+	}
+	want := h.mustSubmit(Options{DryRun: true}, move[0]).Losses
+	if got := h.mustSubmit(Options{DryRun: true, Strategy: inWaves.Strategy}, move...).Losses; len(want) == 0 || !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -1,6 +1,7 @@
 package pipeline
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -105,24 +106,24 @@ func (w *write) competingRollouts(inWaves *diff.Diff) []*intent.Object {
 	return slices.DeleteFunc(competing, func(o *intent.Object) bool { return slices.Contains(w.command.Supersedes, o.Path) })
 }
 
-// onlyRevokes reports whether the operations change no stored intent, except by deleting clients and ALLOW access points.
+// onlyRevokes reports whether the operations change no stored intent, except by deletions that only take access away.
 func (w *write) onlyRevokes() bool {
-	for _, op := range w.command.Ops {
+	return !slices.ContainsFunc(w.command.Ops, func(op intent.Op) bool {
 		was, is := w.diff.Old.Get(op.Path), w.diff.New.Get(op.Path)
-		switch kind := op.Path.Kind(); {
-		case was == is:
-		case is != nil:
-			return false
-		case kind == intent.KindAccessPoint:
-			keepsClient := w.diff.New.Get(op.Path.Parent()) != nil
-			if keepsClient && was.AccessPointSpec().Action != intent.Allow {
-				return false
-			}
-		case kind != intent.KindClient:
-			return false
-		}
+		return was != is && (is != nil || !isRevocation(w.diff, was))
+	})
+}
+
+// isRevocation reports whether a deleted object is a client or an access point without which no further call is allowed.
+func isRevocation(d *diff.Diff, deleted *intent.Object) bool {
+	if deleted.Kind() != intent.KindClient && deleted.Kind() != intent.KindAccessPoint {
+		return false
 	}
-	return true
+	if client := d.New.Get(deleted.Path.Parent()); client != nil && deleted.Kind() == intent.KindAccessPoint {
+		return deleted.AccessPointSpec().Action == intent.Allow && d.New.RestrictsClient(client)
+	}
+	was, is := d.Old.Get(deleted.Path.Service()), d.New.Get(deleted.Path.Service())
+	return is != nil && intent.RestrictsCallers(is) && d.Old.ListsAddresses(was) == d.New.ListsAddresses(is)
 }
 
 // planRollout turns the write into the start of a rollout, if it asks for one and changes any cluster's objects.
@@ -157,6 +158,24 @@ func planRollout(ctx context.Context, w *write) error {
 	w.warnings = append(w.warnings, warnings...)
 	w.command.Rollout = &rules.RolloutPlan{Strategy: *w.Strategy, Steps: steps}
 	w.decision, err = rules.Decide(w.state, w.command)
+	return err
+}
+
+// checkImmediateChanges validates and guards the part of a rollout's write that takes effect at once. Clusters have
+// only that part until their wave is reached, and after a rollback.
+func checkImmediateChanges(ctx context.Context, w *write) error {
+	if w.command.Rollout == nil {
+		return nil
+	}
+	changes := slices.DeleteFunc(slices.Clone(w.decision.Changes), func(c state.Change) bool { return !slices.Contains(intent.Kinds, c.Path.Kind()) })
+	immediate := *w
+	immediate.diff = diff.New(w.state, w.decision.Next, changes)
+	err := cmp.Or(validateObjects(ctx, &immediate), guardLosses(ctx, &immediate))
+	for _, loss := range immediate.losses {
+		if !slices.Contains(w.losses, loss) {
+			w.losses = append(w.losses, loss)
+		}
+	}
 	return err
 }
 

@@ -53,7 +53,11 @@ func warnOfHeldClusters(ctx context.Context, w *write) ([]string, error) {
 	if err != nil || len(held) == 0 {
 		return nil, err
 	}
-	return []string{"the write does not reach " + w.state.DescribeClusters(held) + ", where an agent holds back updates: see `meshwright cluster accept --help`"}, nil
+	names := w.state.DescribeClusters(held)
+	if w.command.Confined { // the caller may not be allowed to know them
+		names = "some clusters"
+	}
+	return []string{"the write does not reach " + names + ", where an agent holds back updates: see `meshwright cluster accept --help`"}, nil
 }
 
 // mayAffectHeldCluster is much cheaper than comparing the objects.
@@ -71,10 +75,14 @@ func (w *write) mayAffectHeldCluster() bool {
 }
 
 func warnOfGrants(_ context.Context, w *write) ([]string, error) {
-	if !w.isValidated() {
-		return nil, nil
+	changes := w.diff.Changes
+	if w.command.Kind == rules.Restore { // restored intents may exceed the current grants of any project
+		changes = nil
+		for project := range w.diff.New.List(intent.KindProject, "") {
+			changes = append(changes, state.Change{Path: project.Path})
+		}
 	}
-	return grant.Warnings(w.diff.New, w.diff.Changes), nil
+	return grant.Warnings(w.diff.New, changes), nil
 }
 
 // warnOfUnencryptedKeys returns a warning for each private key that the write stores without encryption.
@@ -94,7 +102,7 @@ func warnOfIgnoredFields(_ context.Context, w *write) ([]string, error) {
 	return IgnoredFieldWarnings(w.diff.New, w.command.Ops[0].Path), nil
 }
 
-// IgnoredFieldWarnings tells the author of a claim which fields were ignored.
+// IgnoredFieldWarnings tells the author of a registration which fields were ignored.
 func IgnoredFieldWarnings(st *state.State, cluster intent.Path) []string {
 	fields := st.IgnoredFields(cluster)
 	if len(fields) == 0 {

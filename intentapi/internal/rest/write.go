@@ -6,6 +6,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/intentapi/pipeline"
+	"github.com/meshwright/meshwright/internal/rules"
 )
 
 // Submit sends a write of the caller through a pipeline, and records it for the audit log.
@@ -13,7 +14,9 @@ func (r *Request) Submit(p *pipeline.Pipeline, operations pipeline.Operations, o
 	options.DryRun = r.IsDryRun() // whatever the handler says, because the caller may be a viewer
 	caller := pipeline.Caller{Identity: r.Caller, Required: r.required, Tenant: r.tenant, CanRead: r.CanRead, CanSee: r.CanSee}
 	result, err := p.Submit(r.Context, caller, operations, options)
-	if err == nil && !options.DryRun || errors.Is(err, intent.ErrUnknownOutcome) {
+	// Installers repeat their registration in each round.
+	isRoutine := len(result.Changes)+len(result.Warnings) == 0 && rules.IsRegistration(p.Store.State(), result.Command)
+	if err == nil && !options.DryRun && !isRoutine || errors.Is(err, intent.ErrUnknownOutcome) {
 		r.hasWritten, r.written, r.writtenRevision = true, result.Command.Ops, result.Revision
 	}
 	return result, err
