@@ -70,6 +70,21 @@ func (c *Classifier) ClassOf(cluster *intent.Object) *Class {
 	return class
 }
 
+// InOrder returns a function that returns the class of a cluster, or nil if the cluster is not in clusters. Both
+// clusters and the calls of the function must be in path order.
+func (c *Classifier) InOrder(clusters []intent.Path) func(intent.Path) *Class {
+	records := c.state.RecordsOf(clusters)
+	return func(cluster intent.Path) *Class {
+		for len(records) > 0 && records[0].Path < cluster {
+			records = records[1:]
+		}
+		if len(records) == 0 || records[0].Path != cluster {
+			return nil
+		}
+		return c.ClassOf(records[0])
+	}
+}
+
 // Partition yields each class among some clusters with its members. The clusters and the members are in path order.
 func (c *Classifier) Partition(clusters []intent.Path) iter.Seq2[*Class, []intent.Path] {
 	return func(yield func(*Class, []intent.Path) bool) {

@@ -127,24 +127,14 @@ func (p classPair) difference() string {
 	return string(key)
 }
 
-// classesInOrder returns the [Diff.Clusters] of a unit, and a function that returns the class of a cluster, or nil if
-// the cluster is not among them. The function must be called in path order.
+// classesInOrder returns the [Diff.Clusters] of a unit, and the result of [Classifier.InOrder] for them.
 func (d *Diff) classesInOrder(st *state.State, path intent.Path) ([]intent.Path, func(intent.Path) *Class) {
 	unit := st.Get(path)
 	clusters := d.Clusters(st, unit)
 	if len(clusters) == 0 {
 		return nil, func(intent.Path) *Class { return nil }
 	}
-	classifier, records := d.Classifier(st, unit, d.Parts(path)), st.RecordsOf(clusters)
-	return clusters, func(cluster intent.Path) *Class {
-		for len(records) > 0 && records[0].Path < cluster {
-			records = records[1:]
-		}
-		if len(records) == 0 || records[0].Path != cluster {
-			return nil
-		}
-		return classifier.ClassOf(records[0])
-	}
+	return clusters, d.Classifier(st, unit, d.Parts(path)).InOrder(clusters)
 }
 
 // unitChanges is a node of a trie. The path from the root lists the units that change on a cluster, so clusters

@@ -25,14 +25,10 @@ type policyDiff struct {
 
 	decoded map[rawUnit][]rawPolicy
 	raw     map[rawNamespace][]rawPolicy
-	records map[clusterList][][2]*intent.Object // in old and next
 }
 
 func newPolicyDiff(d *diff.Diff) *policyDiff {
-	return &policyDiff{
-		diff: d, old: d.Old, next: d.New, decoded: map[rawUnit][]rawPolicy{}, raw: map[rawNamespace][]rawPolicy{},
-		records: map[clusterList][][2]*intent.Object{},
-	}
+	return &policyDiff{diff: d, old: d.Old, next: d.New, decoded: map[rawUnit][]rawPolicy{}, raw: map[rawNamespace][]rawPolicy{}}
 }
 
 // A target is the pods that one selector chooses in a namespace of some clusters.
@@ -268,25 +264,14 @@ func revisionOf(cluster *intent.Object) string {
 	return cmp.Or(cmp.Or(cluster.ClusterSpec().Istio, &intent.IstioInstall{}).Revision, "default")
 }
 
-// A clusterList identifies a list of clusters by its memory. Apps with the same placement share theirs.
-type clusterList struct {
-	first  *intent.Path
-	length int
-}
-
 // recordsOf returns the records of some clusters in the old and the next State.
 func (c *policyDiff) recordsOf(clusters []intent.Path) [][2]*intent.Object {
-	if len(clusters) == 0 {
-		return nil
+	old, next := c.old.RecordsOf(clusters), c.next.RecordsOf(clusters)
+	out := make([][2]*intent.Object, len(clusters))
+	for i := range out {
+		out[i] = [2]*intent.Object{old[i], next[i]}
 	}
-	key := clusterList{&clusters[0], len(clusters)}
-	if c.records[key] == nil {
-		next := c.next.RecordsOf(clusters)
-		for i, record := range c.old.RecordsOf(clusters) {
-			c.records[key] = append(c.records[key], [2]*intent.Object{record, next[i]})
-		}
-	}
-	return c.records[key]
+	return out
 }
 
 // selectingServices returns the services that select the pods of a target, on any cluster.
@@ -319,29 +304,14 @@ func (c *policyDiff) resourcesOf(st *state.State, t *target, root string) []rawP
 	return out
 }
 
-// A contributor is a unit that may have policies for some pods.
-type contributor struct {
-	clusters []intent.Path // those that get the policies and have not been asked for yet
-	*diff.Classifier
-}
+// A contributor returns a cluster's class for a unit that may have policies for some pods, or nil if the cluster
+// doesn't receive the policies. It must be called in path order.
+type contributor func(cluster intent.Path) *diff.Class
 
-// numberOf returns equal numbers for clusters on which the unit has the same policies, and 0 if it has none.
-// The clusters must come in path order.
-func (u *contributor) numberOf(cluster *intent.Object) int {
-	for len(u.clusters) > 0 && u.clusters[0] < cluster.Path {
-		u.clusters = u.clusters[1:]
-	}
-	if len(u.clusters) == 0 || u.clusters[0] != cluster.Path {
-		return 0
-	}
-	u.clusters = u.clusters[1:]
-	return u.ClassOf(cluster).ID
-}
-
-func (c *policyDiff) contributorsOf(st *state.State, t *target, root string) []*contributor {
-	out := []*contributor{}
+func (c *policyDiff) contributorsOf(st *state.State, t *target, root string) []contributor {
+	out := []contributor{}
 	add := func(unit *intent.Object, parts plan.Parts, clusters []intent.Path) {
-		out = append(out, &contributor{clusters: state.CommonClusters(clusters, t.clusters), Classifier: c.diff.Classifier(st, unit, parts)})
+		out = append(out, c.diff.Classifier(st, unit, parts).InOrder(state.CommonClusters(clusters, t.clusters)))
 	}
 	for _, service := range selectingServices(st, t) {
 		add(service, plan.AccessPart, st.ServerClusters(service))
@@ -357,7 +327,7 @@ func (c *policyDiff) contributorsOf(st *state.State, t *target, root string) []*
 // States. It leaves out new clusters, which have no pods yet.
 func (c *policyDiff) classesOf(t *target) (classes [][]intent.Path) {
 	states := [2]*state.State{c.old, c.next}
-	contributors := [2]map[string][]*contributor{{}, {}} // by root namespace
+	contributors := [2]map[string][]contributor{{}, {}} // by root namespace
 	places := map[string]int{}
 	hasGenerators := c.old.Len(intent.KindGeneratorResult)+c.next.Len(intent.KindGeneratorResult) > 0
 	var key []byte
@@ -377,8 +347,11 @@ func (c *policyDiff) classesOf(t *target) (classes [][]intent.Path) {
 				contributors[i][root] = units
 			}
 			key = append(append(append(key, '/'), root...), '/')
-			for _, u := range units {
-				key = binary.AppendUvarint(key, uint64(u.numberOf(record)))
+			for _, classOf := range units {
+				if class := classOf(record.Path); class != nil {
+					key = binary.AppendUvarint(key, uint64(class.ID))
+				}
+				key = append(key, 0)
 			}
 			if hasGenerators && len(c.generatedPolicies(states[i], t, record)) > 0 {
 				key = append(key, record.Path...)
