@@ -19,20 +19,14 @@ func (f *finder) addRetainedServices(states ...*state.State) {
 	if !hasDrainingRoutes(states) {
 		return
 	}
-	for _, unit := range slices.Collect(maps.Keys(f.units)) {
-		for _, st := range states {
-			o := st.Get(unit)
-			if o == nil {
-				continue
-			}
-			drainingRoutes := st.DrainingRoutesWithHostOf(o)
-			if o.Kind() == intent.KindDrainingRoute {
-				drainingRoutes = append(drainingRoutes, unit)
-			}
-			for _, route := range drainingRoutes {
-				for _, service := range st.ServicesOfPods(st.Get(route).DrainingRouteSpec().Pods) {
-					f.add(service.Path)
-				}
+	for st, o := range f.foundIn(states) {
+		drainingRoutes := st.DrainingRoutesWithHostOf(o)
+		if o.Kind() == intent.KindDrainingRoute {
+			drainingRoutes = append(drainingRoutes, o.Path)
+		}
+		for _, route := range drainingRoutes {
+			for _, service := range st.ServicesOfPods(st.Get(route).DrainingRouteSpec().Pods) {
+				f.add(service.Path)
 			}
 		}
 	}

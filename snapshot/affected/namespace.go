@@ -77,12 +77,8 @@ func (f *finder) addSidecarGroupsOn(st *state.State, namespace string, clusters 
 // addSidecarGroups adds the groups whose Sidecars have hosts of an affected unit. Groups whose
 // own change affects a Sidecar are found by [finder.addGroupsInSameNamespace].
 func (f *finder) addSidecarGroups(states ...*state.State) {
-	for _, unit := range slices.Collect(maps.Keys(f.units)) {
-		for _, st := range states {
-			if o := st.Get(unit); o != nil {
-				f.addSidecarGroupsFor(st, o)
-			}
-		}
+	for st, o := range f.foundIn(states) {
+		f.addSidecarGroupsFor(st, o)
 	}
 }
 

@@ -107,6 +107,20 @@ func (f *finder) add(units ...intent.Path) {
 	}
 }
 
+// foundIn yields each unit that has been found so far, once for each State that contains it. Units that are
+// added during the iteration are not yielded.
+func (f *finder) foundIn(states []*state.State) iter.Seq2[*state.State, *intent.Object] {
+	return func(yield func(*state.State, *intent.Object) bool) {
+		for _, unit := range slices.Collect(maps.Keys(f.units)) {
+			for _, st := range states {
+				if o := st.Get(unit); o != nil && !yield(st, o) {
+					return
+				}
+			}
+		}
+	}
+}
+
 // addCluster adds the units that depend on a cluster's record, except those that select it by its labels. If
 // these have changed, it returns the old and the new ones, so that all selectors are read only once.
 func (f *finder) addCluster(old, next *state.State, c state.Change) (labels []map[string]string) {
@@ -242,24 +256,18 @@ func unitsByApp(st *state.State, group intent.Path) map[string][]intent.Path {
 // the same Kubernetes name, service intents that select the same pods, and external services with the
 // same host.
 func (f *finder) addRelatedUnits(states ...*state.State) {
-	for _, unit := range slices.Collect(maps.Keys(f.units)) {
-		for _, st := range states {
-			o := st.Get(unit)
-			if o == nil {
-				continue
+	for st, o := range f.foundIn(states) {
+		switch o.Kind() {
+		case intent.KindService:
+			for other := range st.ServicesWithSameName(o) {
+				f.units[other.Path] = true
 			}
-			switch o.Kind() {
-			case intent.KindService:
-				for other := range st.ServicesWithSameName(o) {
-					f.units[other.Path] = true
-				}
-				for other := range st.ServicesWithSamePods(o) {
-					f.units[other.Path] = true
-				}
-			case intent.KindExternalService:
-				for other := range st.ExternalServicesWithSameHost(o) {
-					f.units[other.Path] = true
-				}
+			for other := range st.ServicesWithSamePods(o) {
+				f.units[other.Path] = true
+			}
+		case intent.KindExternalService:
+			for other := range st.ExternalServicesWithSameHost(o) {
+				f.units[other.Path] = true
 			}
 		}
 	}
@@ -268,11 +276,9 @@ func (f *finder) addRelatedUnits(states ...*state.State) {
 // addConflictingUnits adds the units that conflict with an affected unit, because they may be left out
 // before or after the change.
 func (f *finder) addConflictingUnits(states ...*state.State) {
-	for _, unit := range slices.Collect(maps.Keys(f.units)) {
-		for _, st := range states {
-			for _, c := range st.Conflicts(st.Get(unit)) {
-				f.add(c.Other)
-			}
+	for st, o := range f.foundIn(states) {
+		for _, c := range st.Conflicts(o) {
+			f.add(c.Other)
 		}
 	}
 }
@@ -280,11 +286,9 @@ func (f *finder) addConflictingUnits(states ...*state.State) {
 // addRoutedServices adds the services whose calls an affected Istio resource routes: their own
 // routes give way to it.
 func (f *finder) addRoutedServices(states ...*state.State) {
-	for _, unit := range slices.Collect(maps.Keys(f.units)) {
-		for _, st := range states {
-			if o := st.Get(unit); o != nil && o.Kind() == intent.KindIstioResource {
-				f.add(st.ServicesRoutedBy(o)...)
-			}
+	for st, o := range f.foundIn(states) {
+		if o.Kind() == intent.KindIstioResource {
+			f.add(st.ServicesRoutedBy(o)...)
 		}
 	}
 }
@@ -340,11 +344,7 @@ func (f *finder) addCompetingResults(states ...*state.State) {
 	if !slices.ContainsFunc(states, func(st *state.State) bool { return st.Len(intent.KindGeneratorResult) > 0 }) {
 		return
 	}
-	for _, unit := range slices.Collect(maps.Keys(f.units)) {
-		for _, st := range states {
-			if o := st.Get(unit); o != nil {
-				f.add(slices.Collect(st.ResultsCompetingWith(o))...)
-			}
-		}
+	for st, o := range f.foundIn(states) {
+		f.add(slices.Collect(st.ResultsCompetingWith(o))...)
 	}
 }
