@@ -6,6 +6,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -43,7 +44,7 @@ func (p *peerFinder) peersOf(unit *intent.Object) (peers []intent.Path, areKnown
 
 // peersOfServices is like peersOf, for the services among some units. It can leave out the servers.
 func (p *peerFinder) peersOfServices(wantsCallersOnly bool, units ...intent.Path) (peers []intent.Path, areKnown bool) {
-	found := peerLists{}
+	found := &sorted.Lists[intent.Path]{}
 	for _, unit := range units {
 		for _, st := range p.states {
 			service := st.Get(unit)
@@ -59,7 +60,7 @@ func (p *peerFinder) peersOfServices(wantsCallersOnly bool, units ...intent.Path
 			}
 		}
 	}
-	return found.union(), true
+	return found.Union(), true
 }
 
 // changesEverywhere reports whether a pattern of a service changes, whether its app or that of a client gets its
@@ -88,51 +89,28 @@ func (p *peerFinder) changesEverywhere(service *intent.Object) bool {
 }
 
 // addPeers adds the clusters that call a service on a changed cluster, and those that it calls.
-func (p *peerFinder) addPeers(found peerLists, st *state.State, service *intent.Object, wantsCallersOnly bool) {
+func (p *peerFinder) addPeers(found *sorted.Lists[intent.Path], st *state.State, service *intent.Object, wantsCallersOnly bool) {
 	visibility, hasZone := st.Visibility(service), false
 	clients := slices.Collect(st.List(intent.KindClient, service.Path))
 	for _, o := range st.DrainingRoutes(service) {
 		if r := o.DrainingRouteSpec(); !wantsCallersOnly && state.HaveCommonCluster(r.Callers, p.touched) {
-			found.add(r.Servers)
+			found.Add(r.Servers)
 		}
 	}
 	for _, cluster := range p.touched {
 		for _, client := range clients {
-			found.add(visibility.CallersOf(client, cluster))
+			found.Add(visibility.CallersOf(client, cluster))
 		}
 		record := st.Get(cluster)
 		if wantsCallersOnly || !plan.Concerns(st, service, record) {
 			continue
 		}
-		found.add(visibility.ServersFor(cluster))
+		found.Add(visibility.ServersFor(cluster))
 		hasZone = hasZone || record.ClusterSpec().DNS != nil
 	}
 	if host := st.ExternalHost(service); host != "" && hasZone {
 		for other := range st.ServicesWithExternalHost(host) {
-			found.add(st.ServerClusters(other)) // they may publish the name in the same zone
+			found.Add(st.ServerClusters(other)) // they may publish the name in the same zone
 		}
 	}
-}
-
-// peerLists collects lists of clusters, most of which are the same selection, by their first element and length.
-type peerLists map[listKey][]intent.Path
-
-type listKey struct {
-	first  *intent.Path
-	length int
-}
-
-func (l peerLists) add(clusters []intent.Path) {
-	if len(clusters) > 0 {
-		l[listKey{&clusters[0], len(clusters)}] = clusters
-	}
-}
-
-func (l peerLists) union() []intent.Path {
-	var all []intent.Path
-	for _, clusters := range l {
-		all = append(all, clusters...)
-	}
-	slices.Sort(all)
-	return slices.Compact(all)
 }

@@ -55,7 +55,7 @@ func newComparison(f *fleet, changes []state.Change, known []response.ClusterGro
 		clusters.addUnits(old, c.units)
 		clusters.addUnits(next, c.units)
 	}
-	f.choose(c.units, clusters.union())
+	f.choose(c.units, clusters.Union())
 	return c
 }
 

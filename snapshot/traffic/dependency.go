@@ -56,7 +56,7 @@ func findDependencies(ctx context.Context, f *fleet, units []intent.Path) ([]Dep
 	for _, st := range f.states {
 		clusters.addUnits(st, units)
 	}
-	f.choose(units, clusters.union())
+	f.choose(units, clusters.Union())
 	before, err := findEntrances(ctx, newGraphBuilder(f.states[0], f), units)
 	if err != nil {
 		return nil, err

@@ -118,29 +118,8 @@ func (f *fleet) standIn(caller, server intent.Path) intent.Path {
 	return server
 }
 
-// clusterLists collects lists of clusters that are in path order. Most are the same slice, which it takes once.
-type clusterLists struct {
-	lists [][]intent.Path
-	known map[listKey]bool
-}
-
-type listKey struct {
-	first  *intent.Path
-	length int
-}
-
-func (c *clusterLists) add(list []intent.Path) {
-	if len(list) == 0 || c.known[listKey{&list[0], len(list)}] {
-		return
-	}
-	if c.known == nil {
-		c.known = map[listKey]bool{}
-	}
-	c.known[listKey{&list[0], len(list)}], c.lists = true, append(c.lists, list)
-}
-
-// union returns the clusters of all lists, in path order.
-func (c *clusterLists) union() []intent.Path { return sorted.Unique(slices.Concat(c.lists...)) }
+// clusterLists collects the clusters that take part in some calls.
+type clusterLists struct{ sorted.Lists[intent.Path] }
 
 // addUnits adds the clusters that make or answer the calls of some units.
 func (c *clusterLists) addUnits(st *state.State, units []intent.Path) {
@@ -148,11 +127,11 @@ func (c *clusterLists) addUnits(st *state.State, units []intent.Path) {
 		switch unit := st.Get(path); {
 		case unit == nil:
 		case unit.Kind() == intent.KindExternalService:
-			c.add(st.ExternalServiceClusters(unit))
+			c.Add(st.ExternalServiceClusters(unit))
 		case unit.Kind() == intent.KindService:
-			c.add(st.ServerClusters(unit))
+			c.Add(st.ServerClusters(unit))
 			for client := range st.List(intent.KindClient, path) {
-				c.add(st.ClientClusters(client))
+				c.Add(st.ClientClusters(client))
 			}
 		}
 	}
@@ -160,17 +139,17 @@ func (c *clusterLists) addUnits(st *state.State, units []intent.Path) {
 
 // addCallers adds a cluster, and those whose calls may reach the instances of some services on it.
 func (c *clusterLists) addCallers(st *state.State, services []*intent.Object, server intent.Path) {
-	c.add([]intent.Path{server})
+	c.Add([]intent.Path{server})
 	for _, service := range services {
 		if !contains(st.ServerClusters(service), server) {
 			continue
 		}
 		visibility := st.Visibility(service)
 		for client := range st.List(intent.KindClient, service.Path) {
-			c.add(visibility.CallersOf(client, server))
+			c.Add(visibility.CallersOf(client, server))
 		}
 		if service.ServiceSpec().ExternalSupport { // their ingress gateways may fail over to it
-			c.add(visibility.ServersFor(server))
+			c.Add(visibility.ServersFor(server))
 		}
 	}
 }

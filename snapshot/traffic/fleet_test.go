@@ -76,7 +76,7 @@ func checkLikeClusters(t *testing.T, roll fleettest.Dice) {
 					all.addUnits(states[0], c.units)
 					all.addUnits(states[1], c.units)
 					f.representatives = nil
-					f.choose(c.units, all.union())
+					f.choose(c.units, all.Union())
 				}
 				var p response.Preview
 				return expandEffects(must(&p, c.addTo(t.Context(), &p)))

@@ -119,7 +119,7 @@ func newGraph(ctx context.Context, f *fleet, q Query) (*response.Traffic, error)
 		units = unitsWithin(st, q.Path)
 		clusters.addUnits(st, units)
 	}
-	f.choose(units, clusters.union())
+	f.choose(units, clusters.Union())
 	s := newGraphBuilder(st, f)
 	if err := s.addUnits(ctx, units); err != nil {
 		return nil, err

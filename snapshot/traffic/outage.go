@@ -34,7 +34,7 @@ func newOutage(ctx context.Context, f *fleet, cluster intent.Path) (*response.Ou
 	var callers clusterLists
 	callers.addCallers(st, servicesOf(st, units), cluster)
 	f.apart[cluster] = true
-	f.choose(units, callers.union())
+	f.choose(units, callers.Union())
 	if err := s.addUnits(ctx, units); err != nil {
 		return nil, err
 	}

@@ -261,10 +261,10 @@ func (c *serviceCalls) mayAdmitNeighbors() bool {
 	var reached clusterLists
 	for client := range c.state.List(intent.KindClient, c.service.Path) {
 		for _, cluster := range c.among(c.state.ClientClusters(client)) {
-			reached.add(c.visibility.ServersFor(cluster))
+			reached.Add(c.visibility.ServersFor(cluster))
 		}
 	}
-	return slices.ContainsFunc(c.divide(reached.union()), func(kind []intent.Path) bool { return c.mayAdmitOthers(kind[0]) })
+	return slices.ContainsFunc(c.divide(reached.Union()), func(kind []intent.Path) bool { return c.mayAdmitOthers(kind[0]) })
 }
 
 // mayAdmitOthers reports whether the pods on a cluster may accept calls of others than the declared clients.

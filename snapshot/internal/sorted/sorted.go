@@ -1,7 +1,10 @@
 // Package sorted puts lists into the canonical order that deterministic output needs.
 package sorted
 
-import "slices"
+import (
+	"maps"
+	"slices"
+)
 
 // Unique returns the elements of a list, each once, in order. It does not change the list.
 func Unique[S ~string](s []S) []S {
@@ -11,4 +14,29 @@ func Unique[S ~string](s []S) []S {
 	s = slices.Clone(s)
 	slices.Sort(s)
 	return slices.Compact(s)
+}
+
+// Lists collects lists, most of which are the same slice, and keeps each slice once. The zero value is empty.
+type Lists[S ~string] struct {
+	byAddress map[listKey[S]][]S
+}
+
+type listKey[S any] struct {
+	first  *S
+	length int
+}
+
+// Add adds a list, which must not change afterwards.
+func (l *Lists[S]) Add(list []S) {
+	if l.byAddress == nil {
+		l.byAddress = map[listKey[S]][]S{}
+	}
+	if len(list) > 0 {
+		l.byAddress[listKey[S]{&list[0], len(list)}] = list
+	}
+}
+
+// Union returns the elements of all lists, each once, in order.
+func (l *Lists[S]) Union() []S {
+	return Unique(slices.Concat(slices.Collect(maps.Values(l.byAddress))...))
 }
