@@ -10,24 +10,13 @@ import (
 
 // A fleet remembers which clusters of a State are equal, while one request is judged.
 type fleet struct {
-	state    *state.State
-	classify plan.ClassFunc
-	classes  map[*intent.Object]plan.ClusterClass
-	units    map[plan.ClusterClass][]intent.Path
+	state   *state.State
+	classOf plan.ClassFunc
+	units   map[plan.ClusterClass][]intent.Path
 }
 
 func newFleet(st *state.State) *fleet {
-	return &fleet{st, plan.ClusterClasses(st), map[*intent.Object]plan.ClusterClass{}, map[plan.ClusterClass][]intent.Path{}}
-}
-
-// classOf returns a cluster's class in [plan.ClusterClasses].
-func (f *fleet) classOf(cluster *intent.Object) plan.ClusterClass {
-	class, isKnown := f.classes[cluster]
-	if !isKnown {
-		class = f.classify(cluster)
-		f.classes[cluster] = class
-	}
-	return class
+	return &fleet{st, plan.ClusterClasses(st).Memoize(), map[plan.ClusterClass][]intent.Path{}}
 }
 
 // unitsOf returns the [plan.ClusterUnits] of an existing cluster. Callers must not modify them.

@@ -68,7 +68,7 @@ func (f *fleet) warnings(unit *intent.Object, clustersOf affected.ClusterLister)
 	for _, warn := range warners[unit.Kind()] {
 		out = append(out, warn(st, unit)...)
 	}
-	parts := sync.OnceValue(func() [][]intent.Path { return plan.ClassFunc(f.classOf).Partition(st, clustersOf(st, unit)) })
+	parts := sync.OnceValue(func() [][]intent.Path { return f.classOf.Partition(st, clustersOf(st, unit)) })
 	byMessage := map[string][]intent.Path{}
 	for _, newWarner := range clusterWarners[unit.Kind()] {
 		warn := newWarner(st, unit)

@@ -37,7 +37,7 @@ func (c *classCache) get(rule string, classOf ClassFunc) ClassFunc {
 		if c.byRule == nil || len(c.byRule) == maxCachedRules {
 			c.byRule = map[string]ClassFunc{}
 		}
-		c.byRule[rule] = memoize(classOf)
+		c.byRule[rule] = classOf.Memoize()
 	}
 	return c.byRule[rule]
 }
@@ -55,7 +55,8 @@ func sharedClusterClasses(st *state.State) ClassFunc {
 	})
 }
 
-func memoize(classOf ClassFunc) ClassFunc {
+// Memoize returns a function that computes the class of each cluster only once.
+func (classOf ClassFunc) Memoize() ClassFunc {
 	var mu sync.Mutex
 	var last ClusterClass
 	known := map[*intent.Object]ClusterClass{}
