@@ -51,8 +51,6 @@ func (p *resourcePool) intern(o *resource.Resource) *resource.Resource {
 	return &own
 }
 
-func (p *resourcePool) emptySet(t *resource.Type) *ResourceSet { return p.empty.types[t.ID] }
-
 // apply returns the set with changes applied, in any order: one change may remove an
 // object, and another add one of the same name.
 func (p *resourcePool) apply(from *ResourceSet, changes []resource.Change) *ResourceSet {

@@ -303,3 +303,5 @@ func TestUnusedMessagesAreForgotten(t *testing.T) {
 		t.Errorf("%d messages are remembered", got)
 	}
 }
+
+func (p *resourcePool) emptySet(t *resource.Type) *ResourceSet { return p.empty.types[t.ID] }

@@ -61,9 +61,5 @@ func concerned(st *state.State, unit *intent.Object, clusters []intent.Path) []i
 	if len(clusters) <= fewClusters {
 		return slices.DeleteFunc(slices.Clone(clusters), func(cluster intent.Path) bool { return !plan.Concerns(st, unit, st.Get(cluster)) })
 	}
-	all := plan.UnitClusters(st, unit)
-	return slices.DeleteFunc(slices.Clone(clusters), func(cluster intent.Path) bool {
-		_, isConcerned := slices.BinarySearch(all, cluster)
-		return !isConcerned
-	})
+	return state.CommonClusters(clusters, plan.UnitClusters(st, unit))
 }

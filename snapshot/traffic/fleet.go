@@ -96,11 +96,7 @@ func (f *fleet) divide(clusters []intent.Path) (kinds [][]intent.Path) {
 
 // among returns the representatives in a list that is in path order.
 func (f *fleet) among(clusters []intent.Path) []intent.Path {
-	short, long := f.representatives, clusters
-	if len(long) < len(short) {
-		short, long = long, short
-	}
-	return slices.DeleteFunc(slices.Clone(short), func(cluster intent.Path) bool { return !contains(long, cluster) })
+	return slices.Clone(state.CommonClusters(f.representatives, clusters))
 }
 
 // standIn returns the cluster whose policies are evaluated for calls from one cluster to another.

@@ -187,7 +187,7 @@ func (c *policyDiff) changedClusters(st *state.State, path intent.Path) (out []i
 		return clusters
 	}
 	for i, r := range c.recordsOf(clusters) {
-		if r[0] != r[1] && (!plan.Concerns(c.old, unit, r[0]) || !plan.Concerns(c.next, unit, r[1]) || rootOf(r[0]) != rootOf(r[1]) || revisionOf(r[0]) != revisionOf(r[1])) {
+		if r[0] != r[1] && (!plan.Concerns(c.old, unit, r[0]) || !plan.Concerns(c.next, unit, r[1]) || rootOf(r[0]) != rootOf(r[1]) || revisionOf(r[0].ClusterSpec()) != revisionOf(r[1].ClusterSpec())) {
 			out = append(out, clusters[i])
 		}
 	}
@@ -260,8 +260,8 @@ func rootOf(cluster *intent.Object) string {
 	return plan.RootNamespace(cluster.ClusterSpec())
 }
 
-func revisionOf(cluster *intent.Object) string {
-	return cmp.Or(cmp.Or(cluster.ClusterSpec().Istio, &intent.IstioInstall{}).Revision, "default")
+func revisionOf(cluster *intent.ClusterSpec) string {
+	return cmp.Or(cmp.Or(cluster.Istio, &intent.IstioInstall{}).Revision, "default")
 }
 
 // recordsOf returns the records of some clusters in the old and the next State.
@@ -387,7 +387,7 @@ func (c *policyDiff) protectionOf(st *state.State, t *target, cluster intent.Pat
 			p.addService(c.diff, service, record)
 		}
 	}
-	revision := revisionOf(record)
+	revision := revisionOf(record.ClusterSpec())
 	for _, policy := range append(c.resourcesOf(st, t, rootOf(record)), c.generatedPolicies(st, t, record)...) {
 		if isDelivered(st, st.Get(policy.unit), record) && cmp.Or(policy.Labels[resource.RevisionLabel], revision) == revision {
 			p.policies = append(p.policies, policy.object)

@@ -1,7 +1,6 @@
 package traffic
 
 import (
-	"cmp"
 	"slices"
 
 	networking "istio.io/api/networking/v1alpha3"
@@ -140,11 +139,7 @@ func (p pods) isSelectedBy(o object, cluster *intent.ClusterSpec) (isSelected bo
 	if doubt != "" && !p.isGateway && slices.ContainsFunc(cluster.Gateways, selectsGateway) {
 		return false, ""
 	}
-	revision := ""
-	if cluster.Istio != nil {
-		revision = cluster.Istio.Revision
-	}
-	if chosen := o.Labels[resource.RevisionLabel]; chosen != "" && chosen != cmp.Or(revision, "default") {
+	if chosen := o.Labels[resource.RevisionLabel]; chosen != "" && chosen != revisionOf(cluster) {
 		doubt = "is for another revision of Istio than the cluster's record names"
 	}
 	return true, doubt

@@ -10,6 +10,7 @@ import (
 	"istio.io/istio/pkg/config"
 	"istio.io/istio/pkg/config/analysis"
 	"istio.io/istio/pkg/config/analysis/msg"
+	istiolabels "istio.io/istio/pkg/config/labels"
 	istioresource "istio.io/istio/pkg/config/resource"
 	"istio.io/istio/pkg/config/schema/gvk"
 	"k8s.io/apimachinery/pkg/labels"
@@ -44,7 +45,7 @@ func (sharedCertificateAnalyzer) Analyze(c analysis.Context) {
 		gateway, names := r.Message.(*networking.Gateway), []string{r.Metadata.FullName.String()}
 		for _, certificate := range certificatesOf(gateway) {
 			for _, other := range users[certificate] {
-				if len(names) <= maxNames && other != r && isSubset(gateway.Selector, other.Message.(*networking.Gateway).Selector) {
+				if len(names) <= maxNames && other != r && istiolabels.Instance(gateway.Selector).SubsetOf(other.Message.(*networking.Gateway).Selector) {
 					names = append(names, other.Metadata.FullName.String())
 				}
 			}
@@ -68,15 +69,6 @@ func certificatesOf(gateway *networking.Gateway) []string {
 		}
 	}
 	return slices.Sorted(maps.Keys(found))
-}
-
-func isSubset(some, all map[string]string) bool {
-	for k, v := range some {
-		if other, ok := all[k]; !ok || other != v {
-			return false
-		}
-	}
-	return true
 }
 
 // gatewayConflictAnalyzer finds Gateways that claim the same host at the same port of the same
