@@ -88,9 +88,8 @@ func TestWhyDuringRollout(t *testing.T) {
 
 	backup := s.must(200, "GET", "/v2/backup", "").body
 	s = startWithHistoryGap(t, backup)
-	if got := s.why(whyBasket + "&cluster=acme/edge-2&method=GET&path=/basket/1"); !strings.HasPrefix(got, "unknown UnknownRevision: ") || !strings.HasSuffix(got, "; then allowed") {
-		t.Errorf("after a restore, the call is %s", got)
-	}
+	diff(t, "in another store", "unknown NotConfirmed: the configuration of acme/edge-2 is unknown, because it has confirmed no configuration; then allowed",
+		s.why(whyBasket+"&cluster=acme/edge-2&method=GET&path=/basket/1"))
 }
 
 // TestWhyHidesOtherProjects has the project bank run an app and a policy beside the shop's service.
