@@ -77,18 +77,31 @@ func Plan(ctx context.Context, d *diff.Diff, s *waves.Strategy) (steps []waves.S
 	if err != nil {
 		return nil, nil, err
 	}
-	o, err := newOrder(old, change.clusters, chosen, change.dependencies)
+	steps, warnings, err = change.order(old, chosen)
+	if err != nil || steps[0].Wave == 1 {
+		return steps, warnings, err
+	}
+	// Without a first wave, many clusters would get an untested change at once.
+	canary := steps[0].Clusters[0]
+	chosen[intent.ParseClusterName(canary)] = 1
+	steps, warnings, err = change.order(old, chosen)
+	if err == nil && steps[0].Wave > 1 {
+		return nil, nil, intent.Errorf(intent.Invalid, "the first wave has no cluster that can start with the change: choose among %s", listClusters(old, steps[0].Clusters))
+	}
+	return steps, append(warnings, "no cluster of the first wave can start with the change, so "+canary+" gets it first"), err
+}
+
+// order returns the steps for the chosen waves, and warnings about where they differ from these waves.
+func (i *impact) order(st *state.State, chosen map[intent.Path]int) (steps []waves.Step, warnings []string, err error) {
+	o, err := newOrder(st, i.clusters, chosen, i.dependencies)
 	if err != nil { // clusters that fail over to each other can't all come first
-		o, err = newOrder(old, change.clusters, chosen, withoutFailover(change.dependencies))
+		o, err = newOrder(st, i.clusters, chosen, withoutFailover(i.dependencies))
 		warnings = append(warnings, "clusters of different waves fail over to each other: until all have the change, a call that fails over may be refused")
 	}
 	if err != nil {
 		return nil, nil, err
 	}
-	if steps = o.steps(); steps[0].Wave > 1 {
-		return nil, nil, intent.Errorf(intent.Invalid, "the first wave has no cluster that can start with the change: choose among %s", listClusters(old, steps[0].Clusters))
-	}
-	return steps, append(warnings, o.warnings(old)...), nil
+	return o.steps(), append(warnings, o.warnings(st)...), nil
 }
 
 func withoutFailover(all []traffic.Dependency) []traffic.Dependency {

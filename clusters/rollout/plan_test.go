@@ -98,7 +98,8 @@ func TestPlan(t *testing.T) {
 		{"clusters fail over to each other", ops{place(t, shops, shops)}, append(ops{fleettest.PutOp(t, fleettest.ServicePath(0, 1), fleetWide)}, fleettest.ServiceOps(t, 0, 1)[1:]...), firstWave("c1"), []string{"1: c1", "2: c2 c3", "clusters of different waves fail over to each other: until all have the change, a call that fails over may be refused"}},
 		{"clusters that keep to themselves need no order", ops{place(t, shops, shops)}, fleettest.ServiceOps(t, 0, 1), firstWave("c1"), []string{"1: c1", "2: c2 c3"}},
 		{"no order is safe", ops{star, split(t, "v1")}, ops{split(t, "v2")}, firstWave("c1"), []string{"c1 and c0 are in different waves, and calls to svc0.shop.mesh.internal would fail whichever gets the change first: roll out its additions and then its removals, or put 4 clusters (c0 and others) into one wave"}},
-		{"the first wave is not affected", ops{star}, ops{split(t, "v1")}, firstWave("c4"), []string{"the first wave has no cluster that can start with the change: choose among c0"}},
+		{"the first wave is not affected", ops{star}, ops{split(t, "v1")}, firstWave("c4"), []string{"1: c0", "2: c1 c2 c3", "no cluster of the first wave can start with the change, so c0 gets it first"}},
+		{"another canary goes alone", ops{place(t, shops, shops)}, fleettest.ServiceOps(t, 0, 1), firstWave("c4"), []string{"1: c1", "2: c2 c3", "no cluster of the first wave can start with the change, so c1 gets it first"}},
 		{"a name is misspelled", ops{star}, ops{split(t, "v1")}, firstWave("c9"), []string{"wave 1 names the cluster c9, which does not exist"}},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
