@@ -202,7 +202,9 @@ func TestRetainedRoutes(t *testing.T) {
 		"another version": {[]intent.Op{o.split("v2")}, []string{"c0 takes [svc0:80 svc0:80/version-v1 svc0:80/version-v2] from [c1]"}, keeps("subset version-v1")},
 		"no rule":         {[]intent.Op{fleettest.RemoveOp(retainedRule)}, []string{unchanged}, keeps("subset version-v1")},
 		"another name": {
-			[]intent.Op{rename}, []string{"c0 takes [new:80 new:80/version-v1 svc0:80 svc0:80/version-v1] from [c1]"}, keeps("name svc0.shop.mesh.internal"),
+			[]intent.Op{rename},
+			[]string{"c0 takes [new:80 new:80/version-v1 svc0:80 svc0:80/version-v1] from [c1]"},
+			append([]string{"calls from edge/c1 to the old host svc0.shop.mesh.internal will fail: keep the old service until its callers use new.shop.mesh.internal"}, keeps("name svc0.shop.mesh.internal")...),
 		},
 		"another number for the same port of the pods": {
 			[]intent.Op{renumber}, []string{"c0 takes [svc0:80 svc0:80/version-v1 svc0:81 svc0:81/version-v1] from [c1]"}, keeps("port 80"),

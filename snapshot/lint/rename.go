@@ -8,17 +8,14 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// renameWarnings warns about each deleted service whose pods get a new service with a different host.
-// Gateways keep no routes to a deleted service, so its callers are cut off at once.
+// renameWarnings warns about each service whose pods get a different host. Callers of the old host are cut off.
 func renameWarnings(old, next *state.State, changes []state.Change) (out []plan.Problem) {
 	for _, c := range changes {
 		was := old.Get(c.Path)
-		if was == nil || was.Kind() != intent.KindService || next.Successor(old, was) != nil {
+		if was == nil || was.Kind() != intent.KindService {
 			continue
 		}
-		host := old.Host(was)
-		services := slices.Collect(next.ServicesSelecting(old.Namespace(c.Path), was.ServiceSpec().AppLabel))
-		services = slices.DeleteFunc(services, func(o *intent.Object) bool { return old.Get(o.Path) != nil })
+		host, services := old.Host(was), replacementsOf(old, next, was)
 		keepsHost := slices.ContainsFunc(services, func(o *intent.Object) bool { return next.Host(o) == host })
 		if len(services) == 0 || keepsHost {
 			continue
@@ -34,4 +31,17 @@ func renameWarnings(old, next *state.State, changes []state.Change) (out []plan.
 		}
 	}
 	return out
+}
+
+// replacementsOf returns the services of next that take the place of a service of old.
+func replacementsOf(old, next *state.State, was *intent.Object) []*intent.Object {
+	if is := next.Get(was.Path); is != nil && next.Host(is) == old.Host(was) {
+		return []*intent.Object{is}
+	}
+	services := slices.Collect(next.ServicesSelecting(old.Namespace(was.Path), was.ServiceSpec().AppLabel))
+	services = slices.DeleteFunc(services, func(o *intent.Object) bool { return old.Get(o.Path) != nil && next.Host(o) != old.Host(was) })
+	if successor := next.Successor(old, was); successor != nil {
+		return append([]*intent.Object{successor}, services...)
+	}
+	return services
 }

@@ -281,3 +281,22 @@ func TestQueryIsMatchedAsSent(t *testing.T) {
 		}
 	}
 }
+
+// TestExplanationAfterMove moves a service to another group while the caller's cluster is offline.
+func TestExplanationAfterMove(t *testing.T) {
+	store, moved := fleettest.Fleet(t, 2), fleettest.ServicePath(1, 0)
+	behind := map[intent.Path]intent.Revision{fleettest.ClusterPath(1): store.State().Revision()}
+	client := fleettest.ClientSpec()
+	client.Group = &intent.GroupRef{Project: "p", CompositeApp: "ca", Version: "v1", Group: "g0"}
+	store.MustApply(t, fleettest.GroupOps(t, 1, &intent.GroupSpec{Namespace: "shop", Placements: fleettest.GroupSpec("shop", 0, 1).Placements[:1]})...)
+	store.MustApply(t, fleettest.RemoveOp(fleettest.ServicePath(0, 0)), fleettest.PutOp(t, moved, fleettest.ServiceSpec(0)), fleettest.PutOp(t, moved+"/clients/c", client))
+
+	query, question := callQueryOf(store.State(), behind), Question{Client: "client", Service: moved, Method: "GET", Path: "/"}
+	if e, err := Explain(t.Context(), query, question); err != nil || e.Verdict != response.VerdictAllowed {
+		t.Errorf("the answer is %+v: %v", e, err)
+	}
+	query.ExplainUnknown = func(intent.Path, intent.Revision) string { return "the history has ended" }
+	if e, err := Explain(t.Context(), query, question); err != nil || e.Verdict != response.VerdictUnknown || e.Cause != response.CauseUnknownRevision {
+		t.Errorf("without the history, the answer is %+v: %v", e, err)
+	}
+}

@@ -32,7 +32,8 @@ func (s *subject) serviceIn(st *state.State) *intent.Object {
 	}
 	for _, o := range candidates {
 		other := o.ServiceSpec()
-		isSame := o.Path == s.service.Path || o.Path.Group() == s.service.Path.Group() && other.ServiceName == spec.ServiceName
+		hasMoved := o.Path.Project() == s.service.Path.Project() && st.Host(o) == s.known.Host(s.service)
+		isSame := o.Path == s.service.Path || hasMoved || o.Path.Group() == s.service.Path.Group() && other.ServiceName == spec.ServiceName
 		if _, hasPort := portOf(other, s.port.Port); isSame && hasPort {
 			return o
 		}
