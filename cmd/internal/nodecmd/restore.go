@@ -49,6 +49,7 @@ func newRestore(conn *cli.Connection) *cobra.Command {
 	cmd.Flags().StringVar(&store, "store", "", "The `id` of the store to replace.")
 	cmd.Flags().BoolVar(&options.DryRun, "dry-run", false, "Change nothing. The server verifies the backup and says how many objects would change.")
 	cli.AddConfirmFlag(cmd.Flags(), &options.Confirm)
+	cmd.Flags().Lookup("confirm").Usage = "Restore even if that undoes later changes."
 	return conn.AddTo(cmd)
 }
 
