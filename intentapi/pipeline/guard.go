@@ -36,7 +36,7 @@ func guardLosses(ctx context.Context, w *write) error {
 		return err
 	}
 	for _, service := range report.Retired {
-		w.warnings = append(w.warnings, document.Name(service)+" is retired: if any of its pods still run, no policy protects them")
+		w.warnings = append(w.warnings, document.Name(service)+" is retired: its callers lose their routes, and no policy protects any of its pods that still run")
 	}
 	losses := report.Lines()
 	if w.command.Kind == rules.Restore {

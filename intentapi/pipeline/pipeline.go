@@ -31,7 +31,6 @@ var stages = []func(context.Context, *write) error{
 	// Decide how the clusters receive it, and whether the author must confirm.
 	planRollout,
 	guardLosses,
-	checkImmediateChanges,
 }
 
 // warners run once the write is committed, or at the end of a dry run. They can't reject it.

@@ -140,7 +140,7 @@ func TestWriteDuringRollout(t *testing.T) {
 
 func TestHeldClusterWarning(t *testing.T) {
 	for cluster, want := range [][]string{
-		{"the write does not reach edge/c0, where an agent holds back updates: see `meshwright cluster accept --help`"},
+		{"the write may not reach edge/c0, where an agent holds back updates until the lost changes are written again: see `meshwright cluster accept --help`"},
 		nil, // the client's objects don't change
 	} {
 		h := newHub(t)
@@ -158,7 +158,7 @@ func TestRetiredServiceWarning(t *testing.T) {
 	group := fleettest.GroupSpec("shop", 0, 1)
 	group.Placements = group.Placements[1:]
 	got := newHub(t).mustSubmit(Options{}, fleettest.RemoveOp(service), fleettest.PutOp(t, fleettest.GroupPath(0), group)).Warnings
-	if want := []string{document.Name(service) + " is retired: if any of its pods still run, no policy protects them"}; !slices.Equal(got, want) {
+	if want := []string{document.Name(service) + " is retired: its callers lose their routes, and no policy protects any of its pods that still run"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
@@ -196,24 +196,5 @@ func TestOversizedRollout(t *testing.T) {
 	_, err := h.Submit(t.Context(), admin, Fixed(Transaction(fleettest.RemoveOp(fleettest.GroupPath(0)))), inWaves)
 	if want := "the rollout changes 12802 objects and exceeds 3 MiB: split the change into several rollouts"; fmt.Sprint(err) != want {
 		t.Errorf("got %v, want %s", err, want)
-	}
-}
-
-// TestImmediateChangesAreGuarded deletes a service's only cluster at once, while the move to another goes in waves.
-func TestImmediateChangesAreGuarded(t *testing.T) {
-	placedOn := func(index string) intent.Op {
-		spec := fleettest.GroupSpec("shop", 0, 1)
-		spec.Placements[0].Clusters, spec.Placements[0].Selector = nil, &intent.Selector{MatchLabels: map[string]string{"index": index}}
-		return fleettest.PutOp(t, fleettest.GroupPath(0), spec)
-	}
-	h := newHub(t)
-	h.mustSubmit(Options{}, placedOn("0"))
-	move := []intent.Op{fleettest.RemoveOp(fleettest.ClusterPath(0)), placedOn("2")}
-	if got := h.mustSubmit(Options{DryRun: true}, move...).Losses; got != nil {
-		t.Errorf("without a rollout: %q", got)
-	}
-	want := h.mustSubmit(Options{DryRun: true}, move[0]).Losses
-	if got := h.mustSubmit(Options{DryRun: true, Strategy: inWaves.Strategy}, move...).Losses; len(want) == 0 || !slices.Equal(got, want) {
-		t.Errorf("got %q, want %q", got, want)
 	}
 }

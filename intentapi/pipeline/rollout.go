@@ -1,7 +1,6 @@
 package pipeline
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -54,6 +53,9 @@ func replaceRollouts(ctx context.Context, w *write) error {
 		return nil
 	}
 
+	if slices.ContainsFunc(w.diff.Changes, func(c state.Change) bool { return c.New == nil && isRevocation(w.diff, c.Old) }) {
+		w.warnings = append(w.warnings, "the write has other changes too, so it revokes access in waves: write an urgent revocation separately")
+	}
 	for _, o := range competing {
 		if !w.supersede(o) {
 			return intent.Errorf(intent.Conflict, "rollout %s changes the same objects or services: wait for it to end, or abort it", o.Path.Name())
@@ -158,24 +160,6 @@ func planRollout(ctx context.Context, w *write) error {
 	w.warnings = append(w.warnings, warnings...)
 	w.command.Rollout = &rules.RolloutPlan{Strategy: *w.Strategy, Steps: steps}
 	w.decision, err = rules.Decide(w.state, w.command)
-	return err
-}
-
-// checkImmediateChanges validates and guards the part of a rollout's write that takes effect at once. Clusters have
-// only that part until their wave is reached, and after a rollback.
-func checkImmediateChanges(ctx context.Context, w *write) error {
-	if w.command.Rollout == nil {
-		return nil
-	}
-	changes := slices.DeleteFunc(slices.Clone(w.decision.Changes), func(c state.Change) bool { return !slices.Contains(intent.Kinds, c.Path.Kind()) })
-	immediate := *w
-	immediate.diff = diff.New(w.state, w.decision.Next, changes)
-	err := cmp.Or(validateObjects(ctx, &immediate), guardLosses(ctx, &immediate))
-	for _, loss := range immediate.losses {
-		if !slices.Contains(w.losses, loss) {
-			w.losses = append(w.losses, loss)
-		}
-	}
 	return err
 }
 

@@ -57,7 +57,7 @@ func warnOfHeldClusters(ctx context.Context, w *write) ([]string, error) {
 	if w.command.Confined { // the caller may not be allowed to know them
 		names = "some clusters"
 	}
-	return []string{"the write does not reach " + names + ", where an agent holds back updates: see `meshwright cluster accept --help`"}, nil
+	return []string{"the write may not reach " + names + ", where an agent holds back updates until the lost changes are written again: see `meshwright cluster accept --help`"}, nil
 }
 
 // mayAffectHeldCluster is much cheaper than comparing the objects.
