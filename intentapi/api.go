@@ -77,27 +77,6 @@ func DefaultConfig() Config {
 	}
 }
 
-// Validate returns an error that names the first field that is missing or out of range.
-func (c Config) Validate() error {
-	if err := c.Config.Validate(); err != nil {
-		return err
-	}
-	return rest.CheckFields([]rest.RequiredField{
-		{Name: "Snapshots", IsValid: c.Snapshots != nil},
-		{Name: "Delivery", IsValid: c.Delivery != nil},
-		{Name: "Backups", IsValid: c.Backups != nil},
-		{Name: "Members", IsValid: c.Members != nil},
-		{Name: "Member", IsValid: c.Member != ""},
-		{Name: "Metrics", IsValid: c.Metrics != nil},
-		{Name: "LogLevel", IsValid: c.LogLevel != nil},
-		{Name: "MaxBackup", IsValid: c.MaxBackup > 0},
-		{Name: "MaxPage", IsValid: c.MaxPage > 0},
-		{Name: "HoldTimeout", IsValid: c.HoldTimeout > 0},
-		{Name: "KeepAliveInterval", IsValid: c.KeepAliveInterval > 0},
-		{Name: "FleetInterval", IsValid: c.FleetInterval > 0},
-	})
-}
-
 // API answers REST requests. It is an http.Handler.
 type API struct {
 	Config
@@ -112,9 +91,6 @@ type API struct {
 
 // New returns an API.
 func New(config Config) (*API, error) {
-	if err := config.Validate(); err != nil {
-		return nil, err
-	}
 	doc, err := openapi.Load()
 	if err != nil {
 		return nil, err

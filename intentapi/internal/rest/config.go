@@ -1,7 +1,6 @@
 package rest
 
 import (
-	"fmt"
 	"log/slog"
 	"time"
 
@@ -48,38 +47,4 @@ func DefaultConfig() Config {
 		RevisionTimeout: 10 * time.Second,
 		WriteTimeout:    30 * time.Second,
 	}
-}
-
-// Validate returns an error that names the first field that is missing or out of range.
-func (c Config) Validate() error {
-	return CheckFields([]RequiredField{
-		{"Store", c.Store != nil},
-		{"Registerer", c.Registerer != nil},
-		{"Logger", c.Logger != nil},
-		{"Now", c.Now != nil},
-		{"RateLimit", c.RateLimit >= 0},
-		{"MaxBody", c.MaxBody > 0},
-		{"MaxWatchers", c.MaxWatchers > 0},
-		{"QueueTimeout", c.QueueTimeout > 0},
-		{"TenantTimeout", c.TenantTimeout > 0},
-		{"MaxRoleAge", c.MaxRoleAge > 0},
-		{"RevisionTimeout", c.RevisionTimeout > 0},
-		{"WriteTimeout", c.WriteTimeout > 0},
-	})
-}
-
-// RequiredField is a field of a configuration.
-type RequiredField struct {
-	Name    string
-	IsValid bool
-}
-
-// CheckFields returns an error that names the first field that is not valid.
-func CheckFields(fields []RequiredField) error {
-	for _, f := range fields {
-		if !f.IsValid {
-			return fmt.Errorf("intentapi config: %s is missing or not positive", f.Name)
-		}
-	}
-	return nil
 }

@@ -53,7 +53,7 @@ type Server struct {
 	caughtUpAt atomic.Pointer[time.Time] // this node has everything that was committed before; nil: unknown
 }
 
-// New returns a Server for a valid Config. Document says who may call the routes, and
+// New returns a Server. Document says who may call the routes, and
 // which parameters they take.
 func New(config Config, document *openapi.Document) *Server {
 	return &Server{
