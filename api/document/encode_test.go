@@ -44,11 +44,11 @@ func parse(text string) (ops []intent.Op, err error) {
 			if o.IsImplied && slices.ContainsFunc(ops, func(op intent.Op) bool { return op.Path == o.Path }) {
 				continue
 			}
-			body, err := json.Marshal(map[string]any{"method": intent.Put, "path": o.Path, "state": o.State, "object": map[string]any{"metadata": o.Metadata, "spec": o.Spec}})
+			body, err := json.Marshal(map[string]any{"state": o.State, "object": map[string]any{"metadata": o.Metadata, "spec": o.Spec}})
 			if err != nil {
 				return nil, err
 			}
-			var op intent.Op
+			op := intent.Op{Method: intent.Put, Path: o.Path, Object: &intent.Object{Path: o.Path, Spec: intent.NewSpec(o.Path.Kind())}}
 			if err := json.Unmarshal(body, &op); err != nil {
 				return nil, err
 			}

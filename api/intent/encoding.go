@@ -56,9 +56,3 @@ func must[T any](mode T, err error) T {
 	}
 	return mode
 }
-
-// isAbsent reports whether an encoded value is missing, or null in either
-// codec.
-func isAbsent[Raw ~[]byte](data Raw) bool {
-	return len(data) == 0 || string(data) == "null" || string(data) == "\xf6"
-}

@@ -1,10 +1,6 @@
 package intent
 
-import (
-	"encoding/json"
-
-	"github.com/fxamacker/cbor/v2"
-)
+import "github.com/fxamacker/cbor/v2"
 
 // MaxOps limits the operations of one transaction.
 const MaxOps = 1000
@@ -32,30 +28,17 @@ type Op struct {
 	State *ObjectState `json:"state,omitempty"` // of an object that the operation creates, from an export
 }
 
-// UnmarshalJSON decodes the object according to the path.
-func (op *Op) UnmarshalJSON(data []byte) error {
-	return decodeOp[json.RawMessage](op, data, json.Unmarshal)
-}
-
-// UnmarshalCBOR is like UnmarshalJSON, but reads the encoding of [CBOREncoding].
+// UnmarshalCBOR decodes the object according to the path.
 func (op *Op) UnmarshalCBOR(data []byte) error {
-	return decodeOp[cbor.RawMessage](op, data, CBORDecoding.Unmarshal)
-}
-
-func decodeOp[Raw ~[]byte](op *Op, data []byte, decode func([]byte, any) error) error {
 	type plain Op
 	aux := struct {
 		*plain
-		Object Raw `json:"object"`
+		Object cbor.RawMessage `json:"object"`
 	}{plain: (*plain)(op)}
-	if err := decode(data, &aux); err != nil {
-		return err
+	err := CBORDecoding.Unmarshal(data, &aux)
+	if err == nil && len(aux.Object) > 0 {
+		op.Object, err = DecodeObjectWith(op.Path, aux.Object, CBORDecoding.Unmarshal)
 	}
-	if isAbsent(aux.Object) {
-		return nil
-	}
-	o, err := DecodeObjectWith(op.Path, aux.Object, decode)
-	op.Object = o
 	return err
 }
 

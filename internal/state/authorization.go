@@ -42,8 +42,8 @@ func subjectKey(s intent.Subject) string {
 // Authorization lists the roles that a write requires of its author. They are checked in each attempt of the write,
 // so a role that is revoked meanwhile no longer counts.
 type Authorization struct {
-	Groups   []string                 `json:"groups,omitempty"` // of the author
-	Required []intent.RoleRequirement `json:"required"`         // all of them must be met by role bindings
+	Groups   []string                 // of the author
+	Required []intent.RoleRequirement // all of them must be met by role bindings
 }
 
 // HasRole reports whether the role bindings of a user and its groups meet a
