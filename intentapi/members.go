@@ -13,8 +13,6 @@ import (
 type Members interface {
 	// Members returns the nodes that this one knows.
 	Members(context.Context) []intent.Member
-	// IsLeader reports whether this node is the leader.
-	IsLeader() bool
 	// InviteMember adds the node at an address, which must be waiting to join.
 	InviteMember(ctx context.Context, address string) (intent.Member, error)
 	// PromoteMember makes a voter of a read replica.

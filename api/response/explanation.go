@@ -41,7 +41,7 @@ type Destination struct {
 	Alike      int               `json:"alike,omitempty"`   // the number of further clusters with an equal configuration
 	Version    map[string]string `json:"version,omitempty"` // the labels of the pods, if a routing rule chooses some
 	IsFailover bool              `json:"failover,omitempty"`
-	Hops       []Hop             `json:"hops"` // in the order of [HopKinds]; they may end at one that refuses
+	Hops       []Hop             `json:"hops"` // in the order in which the call passes them; they may end at one that refuses
 }
 
 // A Hop is one step of a call.
@@ -100,7 +100,7 @@ const (
 // A HopKind names a step of a call.
 type HopKind string
 
-// The kinds of hops.
+// The kinds of hops, in the order in which a call passes them.
 const (
 	HopName    HopKind = "name"
 	HopRoute   HopKind = "route"
@@ -108,9 +108,6 @@ const (
 	HopTLS     HopKind = "tls"
 	HopPolicy  HopKind = "policy"
 )
-
-// HopKinds lists the hops in the order in which a call passes them.
-var HopKinds = []HopKind{HopName, HopRoute, HopGateway, HopTLS, HopPolicy}
 
 // A Cause is the reason for a verdict.
 type Cause string

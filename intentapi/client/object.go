@@ -17,13 +17,6 @@ func (c *Client) GetObject(ctx context.Context, path intent.Path) (response.Obje
 	return object, err
 }
 
-// ListObjects returns the objects of a collection that match a label selector, or all for "".
-// Their specs are maps.
-func (c *Client) ListObjects(ctx context.Context, collection, selector string) (objects []response.Object, err error) {
-	err = c.Get(ctx, collection, newQuery(map[string]string{"labelSelector": selector}), &objects)
-	return objects, err
-}
-
 // Exists reports whether there is an object at a path.
 func (c *Client) Exists(ctx context.Context, path intent.Path) (bool, error) {
 	_, err := c.Do(ctx, Request{Method: http.MethodGet, Path: string(path)})

@@ -239,7 +239,8 @@ func checkSelections(t testingT, s *state.State) {
 			for _, selector := range selectors {
 				want := slices.DeleteFunc(slices.Collect(s.List(intent.KindCluster, "")), func(c *intent.Object) bool { return !selector.Includes(c) })
 				paths := s.SelectClusters(selector)
-				if !slices.Equal(s.ClusterRecords(selector), want) || !slices.EqualFunc(paths, want, func(p intent.Path, c *intent.Object) bool { return p == c.Path }) {
+				records := state.SummarizeClusters(s, selector, "records", slices.Clone[[]*intent.Object])
+				if !slices.Equal(records, want) || !slices.EqualFunc(paths, want, func(p intent.Path, c *intent.Object) bool { return p == c.Path }) {
 					t.Fatalf("%s: the cache has the clusters %v, or stale records of them; want %d clusters", o.Path, paths, len(want))
 				}
 			}

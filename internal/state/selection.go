@@ -107,13 +107,8 @@ func SummarizeClusters[T any](s *State, selector intent.ClusterSelector, key any
 	return summary.(T)
 }
 
-// ClusterRecords is like [State.SelectClusters], but returns the records.
-func (s *State) ClusterRecords(selector intent.ClusterSelector) []*intent.Object {
-	return s.selectionOf(selector).records
-}
-
 // RecordsOf returns the result of [State.Get] for each of some clusters, which are in path order. Callers
-// must not modify the result: for a long selection it is that of [State.ClusterRecords].
+// must not modify the result, which may be cached.
 func (s *State) RecordsOf(clusters []intent.Path) []*intent.Object {
 	if records := s.selections.recordsOf(clusters); records != nil {
 		return records

@@ -176,7 +176,7 @@ func (a *Agent) openConfiguration() error {
 	}
 	c.load()
 	a.link.Store(&link{
-		upstream: a.upstream, configuration: c, renewer: a.renewer, log: log,
+		upstream: a.upstream, configuration: c, renewer: a.renewer,
 		status: &linkStatus{gauge: a.metrics.connected.WithLabelValues(cluster.ClusterName()), log: log, now: a.config.now},
 	})
 	a.downstream, err = a.listenDownstream(c)

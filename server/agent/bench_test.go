@@ -118,7 +118,7 @@ func simulateAgents(settings string) {
 			panic(err)
 		}
 		l := &link{
-			upstream: up, renewer: &renewer{}, log: log, status: &linkStatus{gauge: m.connected.WithLabelValues(""), log: log, now: time.Now},
+			upstream: up, renewer: &renewer{}, status: &linkStatus{gauge: m.connected.WithLabelValues(""), log: log, now: time.Now},
 			configuration: &configuration{
 				cluster: cluster, mirror: snapshot.NewMirror(), file: file, identity: identity, metrics: m, log: log,
 			},

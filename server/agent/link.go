@@ -3,7 +3,6 @@ package agent
 import (
 	"context"
 	"errors"
-	"log/slog"
 	"os"
 
 	core "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
@@ -25,7 +24,6 @@ type link struct {
 	upstream      *upstream
 	configuration *configuration
 	renewer       *renewer
-	log           *slog.Logger
 	status        *linkStatus
 }
 

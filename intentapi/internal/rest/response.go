@@ -83,14 +83,14 @@ func (r *Request) writeHeader(resp *Response) {
 	}
 	h.Set("X-Request-Id", r.ID)
 	h.Set("X-Content-Type-Options", "nosniff")
-	h.Set("Meshwright-Revision", max(resp.Revision, r.setRevision()).String())
+	h.Set("Meshwright-Revision", max(resp.Revision, r.stateRevision()).String())
 	if len(resp.Raw) > 0 {
 		h.Set("Content-Length", strconv.Itoa(len(resp.Raw)))
 	}
 }
 
-// setRevision returns the revision of the request's State, 0 before it has one.
-func (r *Request) setRevision() intent.Revision {
+// stateRevision returns the revision of the request's State, 0 before it has one.
+func (r *Request) stateRevision() intent.Revision {
 	if r.State == nil {
 		return 0
 	}
