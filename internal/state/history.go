@@ -30,9 +30,7 @@ func (h *history) isEmpty() bool { return h.last == 0 }
 func (h *history) append(e HistoryEntry) {
 	h.last++
 	e.number, e.size = h.last, historyEntryBytes+sizeOfObject(e.Before)
-	if e.sideEffects != nil {
-		e.size += releasedVIPBytes * len(e.sideEffects.ReleasedVIPs)
-	}
+	e.size += releasedVIPBytes * len(e.sideEffects.ReleasedVIPs)
 	entries := open(h.entries)
 	entries.Set(e.number, &e)
 	h.bytes += e.size
@@ -62,8 +60,8 @@ type HistoryEntry struct {
 	Effect   intent.Effect   `json:"effect"`
 	Before   *intent.Object  `json:"-"` // nil for a new object
 
-	sideEffects *SideEffects // of the command, on its first entry
-	number      uint64       // in the history of this node
+	sideEffects SideEffects // of the command, on its first entry
+	number      uint64      // in the history of this node
 	size        int
 }
 
@@ -81,7 +79,7 @@ type HistoryGap struct {
 
 // recordHistory adds the changes of a command to the history.
 func (tx *Txn) recordHistory(author string, changes []Change) {
-	sideEffects := tx.sideEffects()
+	sideEffects := SideEffects{ReleasedVIPs: tx.releasedVIPs}
 	for i, c := range changes {
 		if c.Path.Kind() == intent.KindGeneratorResult { // nobody edits them, and they would displace the edits of others
 			if cluster := c.Path.ResultCluster(); tx.next.Get(cluster) != nil {
@@ -94,7 +92,7 @@ func (tx *Txn) recordHistory(author string, changes []Change) {
 		}
 		writable(tx, &tx.next.history.entries)
 		tx.next.history.append(HistoryEntry{Revision: tx.next.revision, Nth: i, At: tx.next.at, By: author, Path: c.Path, Effect: c.Effect(), Before: c.Old, sideEffects: sideEffects})
-		sideEffects = nil
+		sideEffects = SideEffects{}
 	}
 }
 
@@ -215,9 +213,6 @@ func (s *State) AsOf(r intent.Revision) (*State, []Change) {
 		}
 		tx.next.history.last = e.number - 1
 		objects[e.Path] = e.Before
-		if e.sideEffects == nil {
-			continue
-		}
 		for _, v := range e.sideEffects.ReleasedVIPs {
 			writable(tx, &tx.next.vips).Set(v.Host, v.VIP)
 		}
@@ -226,19 +221,4 @@ func (s *State) AsOf(r intent.Revision) (*State, []Change) {
 		tx.replace(p, objects[p])
 	}
 	return tx.next, tx.Changes()
-}
-
-// oldestFirst returns the entries in the order of the changes.
-func (s *State) oldestFirst() []*HistoryEntry {
-	entries := slices.Collect(s.History())
-	slices.Reverse(entries)
-	return entries
-}
-
-// sideEffects returns the side effects of the command, or nil.
-func (tx *Txn) sideEffects() *SideEffects {
-	if len(tx.releasedVIPs) == 0 {
-		return nil
-	}
-	return &SideEffects{ReleasedVIPs: tx.releasedVIPs}
 }

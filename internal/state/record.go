@@ -84,7 +84,7 @@ type StoredHistoryEntry struct {
 	HistoryEntry
 	Nth         int           `json:"nth,omitempty"`
 	Before      *StoredObject `json:"before,omitempty"`
-	SideEffects *SideEffects  `json:"sideEffects,omitempty"`
+	SideEffects SideEffects   `json:"sideEffects,omitzero"`
 }
 
 // Records yields the whole State, for [FromRecords] to read. The order is the
@@ -152,7 +152,7 @@ func (s *State) Digest(ctx context.Context) (string, error) {
 
 // yieldHistory yields the history with its gaps, and reports whether yield wants more.
 func (s *State) yieldHistory(yield func(Record) bool) bool {
-	for _, e := range s.oldestFirst() {
+	for _, e := range slices.Backward(slices.Collect(s.History())) {
 		stored := StoredHistoryEntry{HistoryEntry: *e, Nth: e.Nth, SideEffects: e.sideEffects}
 		if e.Before != nil {
 			stored.Before = &StoredObject{e.Path, e.Before}
