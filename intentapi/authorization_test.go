@@ -489,7 +489,7 @@ func (s *server) writeExample(operation map[string]any, template, method string)
 		body = "{}" // the example describes a new cluster
 	case strings.HasPrefix(template, "/v2/join-requests/"):
 		request := intent.Path(path[:strings.LastIndex(path, "/")])
-		ops := []intent.Op{s.store.State().Replace(request, &intent.JoinRequestSpec{ExpiresAt: time.Now().Add(time.Hour)})}
+		ops := []intent.Op{intent.PutOp(request, &intent.JoinRequestSpec{ExpiresAt: time.Now().Add(time.Hour)})}
 		if _, err := rules.Commit(s.t.Context(), s.store, rules.Command{Kind: rules.Transact, At: time.Now(), Ops: ops}); err != nil {
 			s.t.Fatal(err)
 		}

@@ -8,7 +8,6 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/clusters/delivery"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
-	"github.com/meshwright/meshwright/internal/state"
 )
 
 // listJoinRequests returns the agents that wait for approval, and those that were denied.
@@ -30,7 +29,7 @@ func approveAgent(r *request) (*rest.Response, error) {
 		if err != nil {
 			return nil, err
 		}
-		cluster, ops := p.RequestedCluster(), []intent.Op{state.DeleteOp(r.State.Get(p))}
+		cluster, ops := p.RequestedCluster(), []intent.Op{{Method: intent.Delete, Path: p}}
 		agent := r.State.Agent(cluster)
 		switch isRegistered := r.State.Get(cluster) != nil; {
 		case !isRegistered && request.SharedToken == "":
@@ -43,7 +42,7 @@ func approveAgent(r *request) (*rest.Response, error) {
 			agent.CertificatesValidFrom = r.State.NextRevocation(cluster, r.CommandTime())
 		}
 		agent.JoinTokens = r.withApproval(agent.JoinTokens, p.Name())
-		return append(ops, r.State.PutAgent(cluster, agent)), nil
+		return append(ops, intent.PutOp(intent.AgentPath(cluster), &agent)), nil
 	})
 }
 
@@ -65,7 +64,7 @@ func denyAgent(r *request) (*rest.Response, error) {
 	return r.decide(func(p intent.Path) ([]intent.Op, error) {
 		request, err := r.joinRequest(p)
 		request.Denied = true
-		return []intent.Op{r.State.Replace(p, &request)}, err
+		return []intent.Op{intent.PutOp(p, &request)}, err
 	})
 }
 

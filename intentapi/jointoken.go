@@ -146,7 +146,7 @@ func (r *request) newJoinToken(ca *access.CA, cluster intent.Path, expiresAt tim
 	token, hash := access.NewJoinToken(cluster)
 	agent.JoinTokens = append(agent.JoinTokens, intent.JoinToken{Hash: hash, ExpiresAt: expiresAt})
 	answer := &response.JoinToken{Cluster: cluster.ClusterName(), Token: ca.Pin(token), ExpiresAt: expiresAt}
-	return answer, []intent.Op{r.State.PutAgent(cluster, agent)}, nil
+	return answer, []intent.Op{intent.PutOp(intent.AgentPath(cluster), &agent)}, nil
 }
 
 // withoutOldTokens returns a copy of the tokens that are worth remembering. The last one that was
@@ -202,5 +202,5 @@ func (r *request) agentCA() (*access.CA, []intent.Op, error) {
 		return nil, nil, err
 	}
 	spec, err := ca.Spec()
-	return ca, []intent.Op{r.State.Replace(intent.AgentCAPath, spec)}, err
+	return ca, []intent.Op{intent.PutOp(intent.AgentCAPath, spec)}, err
 }

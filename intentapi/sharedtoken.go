@@ -9,7 +9,6 @@ import (
 	"github.com/meshwright/meshwright/intentapi/charts"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/internal/access"
-	"github.com/meshwright/meshwright/internal/state"
 )
 
 // A shared token may last longer than another one, because it admits nobody without an approval.
@@ -38,7 +37,8 @@ func createSharedToken(r *request) (*rest.Response, error) {
 	}
 	token, id, hash := access.NewSharedToken(spec.Provider)
 	spec.Hash = hash
-	put := r.State.Replace(intent.SharedTokenPath(id), spec)
+	put := intent.PutOp(intent.SharedTokenPath(id), spec)
+	put.IfNoneMatch = true
 	if err := put.Object.Validate(); err != nil {
 		return nil, err
 	}
@@ -65,7 +65,7 @@ func (r *request) deleteOldSharedTokens() (ops []intent.Op) {
 	}
 	for o := range r.State.List(intent.KindSharedToken, "") {
 		if !isNeeded[o.Path.Name()] && r.Now().Sub(o.SharedTokenSpec().ExpiresAt) > tokenMemory {
-			ops = append(ops, state.DeleteOp(o))
+			ops = append(ops, intent.Op{Method: intent.Delete, Path: o.Path})
 		}
 	}
 	return ops

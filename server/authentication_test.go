@@ -107,7 +107,7 @@ func TestStreamEndsWithRevocation(t *testing.T) {
 	}
 	agent, other := open(agents.certificate("edge/a", now), "shop/ra"), open(agents.certificate("edge/b", now), "shop/rb")
 	operators := open(g.authority.EdgeCertificate("edge/a"), "shop/ra")
-	g.store.apply(t, g.store.State().PutAgent(clusterPath("a"), intent.AgentSpec{CertificatesValidFrom: now.Add(time.Second)}))
+	g.store.apply(t, intent.PutOp(intent.AgentPath(clusterPath("a")), &intent.AgentSpec{CertificatesValidFrom: now.Add(time.Second)}))
 	for what, c := range map[string]*xdstest.Istiod{"the agent": agent, "an edge with a certificate of another authority": operators} {
 		if got := c.End(); got != codes.Unauthenticated {
 			t.Errorf("the stream of %s ended with %v, want Unauthenticated", what, got)

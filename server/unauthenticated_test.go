@@ -32,7 +32,7 @@ func openCluster(t *testing.T, name string) intent.Op {
 // putToken stores a join token of a cluster, which is unused if usedBy is "".
 func (h *testServer) putToken(t *testing.T, cluster, usedBy string) {
 	t.Helper()
-	h.store.apply(t, h.store.State().PutAgent(clusterPath(cluster), intent.AgentSpec{JoinTokens: []intent.JoinToken{{Hash: "hash", UsedBy: usedBy}}}))
+	h.store.apply(t, intent.PutOp(intent.AgentPath(clusterPath(cluster)), &intent.AgentSpec{JoinTokens: []intent.JoinToken{{Hash: "hash", UsedBy: usedBy}}}))
 }
 
 // served opens a stream over TLS, and waits for its first response.
@@ -186,7 +186,7 @@ func TestThiefCannotStayByNotReading(t *testing.T) {
 		t.Fatal(err)
 	}
 	wait.True(t, "the server is blocked", func() bool { return goroutinesIn("(*writeQuota).get") > 0 })
-	g.store.apply(t, g.store.State().PutAgent(clusterPath("a"), intent.AgentSpec{CertificatesValidFrom: time.Now().Add(time.Hour)}))
+	g.store.apply(t, intent.PutOp(intent.AgentPath(clusterPath("a")), &intent.AgentSpec{CertificatesValidFrom: time.Now().Add(time.Hour)}))
 	wait.True(t, "the stream is gone", func() bool { return g.tracker.Status(clusterPath("a")).Connectivity != response.Connected })
 }
 

@@ -28,6 +28,11 @@ type Op struct {
 	State *ObjectState `json:"state,omitempty"` // of an object that the operation creates, from an export
 }
 
+// PutOp returns the operation that creates or replaces an object whose only metadata is its name.
+func PutOp(p Path, spec Spec) Op {
+	return Op{Method: Put, Path: p, Object: &Object{Path: p, Metadata: Metadata{Name: p.Name()}, Spec: spec}}
+}
+
 // UnmarshalCBOR decodes the object according to the path.
 func (op *Op) UnmarshalCBOR(data []byte) error {
 	type plain Op

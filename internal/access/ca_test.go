@@ -175,7 +175,7 @@ func TestRevocation(t *testing.T) {
 	}
 	putCluster := intent.Op{Method: intent.Put, Path: cluster, Object: &intent.Object{Metadata: intent.Metadata{Name: "a"}, Spec: &intent.ClusterSpec{}}}
 	created := apply(state.New(), now, putCluster)
-	revoked := apply(created, now.Add(time.Hour), created.PutAgent(cluster, intent.AgentSpec{CertificatesValidFrom: now.Add(time.Hour)}))
+	revoked := apply(created, now.Add(time.Hour), intent.PutOp(intent.AgentPath(cluster), &intent.AgentSpec{CertificatesValidFrom: now.Add(time.Hour)}))
 	deleted := apply(revoked, now.Add(2*time.Hour), intent.Op{Method: intent.Delete, Path: cluster})
 	recreated := apply(deleted, now.Add(2*time.Hour), putCluster)
 

@@ -71,7 +71,7 @@ func TestRestoreRevocations(t *testing.T) {
 		return mustApply(t, s, Command{Kind: Transact, At: hour(n), Ops: []intent.Op{putOp(cluster, &intent.ClusterSpec{}, nil)}})
 	}
 	revoke := func(s *state.State, n int) *state.State {
-		return mustApply(t, s, Command{Kind: Transact, Ops: []intent.Op{s.PutAgent(cluster, intent.AgentSpec{CertificatesValidFrom: hour(n)})}})
+		return mustApply(t, s, Command{Kind: Transact, Ops: []intent.Op{intent.PutOp(intent.AgentPath(cluster), &intent.AgentSpec{CertificatesValidFrom: hour(n)})}})
 	}
 	remove := func(s *state.State) *state.State {
 		return restore(t, mustApply(t, s, Command{Kind: Transact, Ops: []intent.Op{{Method: intent.Delete, Path: cluster}}}))

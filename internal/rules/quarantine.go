@@ -38,7 +38,7 @@ func (tx *txn) changeQuarantine(q *QuarantineChange) error {
 func (tx *txn) revokeCredentials(cluster intent.Path) {
 	agent := tx.base.Agent(cluster)
 	agent.JoinTokens, agent.CertificatesValidFrom = nil, tx.base.NextRevocation(cluster, tx.at)
-	tx.put(tx.base.PutAgent(cluster, agent), tx.base.Get(intent.AgentPath(cluster)))
+	tx.put(intent.PutOp(intent.AgentPath(cluster), &agent), tx.base.Get(intent.AgentPath(cluster)))
 	for o := range tx.base.List(intent.KindJoinRequest, intent.JoinRequestsOf(cluster)) {
 		tx.Delete(o.Path)
 	}

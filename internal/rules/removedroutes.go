@@ -34,7 +34,7 @@ func (tx *txn) retainRoutes(c Command) {
 	for _, r := range all {
 		earlier := slices.Collect(tx.next.Lookup(state.ByRetainedPods, r.Pods.Key()))
 		if p := intent.DrainingRoutePath(tx.revision, r); len(earlier) < maxDrainingRoutesOfPods {
-			tx.put(intent.Op{Path: p, Object: &intent.Object{Metadata: intent.Metadata{Name: p.Name()}, Spec: r}}, tx.next.Get(p))
+			tx.put(intent.PutOp(p, r), tx.next.Get(p))
 		}
 	}
 }

@@ -52,7 +52,7 @@ func TestRestoreInPlace(t *testing.T) {
 	moved.State = &intent.ObjectState{VirtualAddresses: new(backup.VIPAt(1))}
 	s := mustApply(t, backup, transaction(deleteOp(admin("ann").Path), deleteOp(moved.Path), deleteOp(serviceOp("old").Path)))
 	s = mustApply(t, s, transaction(admin("bob"), putOp(project, &intent.ProjectSpec{Namespaces: []string{"x"}}, nil), moved, serviceOp("new")))
-	s = mustApply(t, s, transaction(s.PutAgent(b, intent.AgentSpec{CertificatesValidFrom: time.Unix(20, 0)})))
+	s = mustApply(t, s, transaction(intent.PutOp(intent.AgentPath(b), &intent.AgentSpec{CertificatesValidFrom: time.Unix(20, 0)})))
 	s = mustApply(t, s, Command{Kind: Quarantine, At: time.Unix(30, 0), Quarantine: &QuarantineChange{Cluster: a}})
 
 	next, r, err := Apply(s, restoreOf(t, backup))

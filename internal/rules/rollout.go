@@ -244,7 +244,7 @@ func (tx *txn) moveRollout(p intent.Path, r intent.RolloutSpec, e waves.Event) e
 }
 
 func (tx *txn) putRollout(p intent.Path, r intent.RolloutSpec) {
-	tx.put(intent.Op{Path: p, Object: &intent.Object{Metadata: intent.Metadata{Name: p.Name()}, Spec: &r}}, tx.next.Get(p))
+	tx.put(intent.PutOp(p, &r), tx.next.Get(p))
 }
 
 // carryRollouts resolves the active rollouts again that the command may affect. The command wins,

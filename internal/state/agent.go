@@ -54,9 +54,3 @@ func (s *State) HasSameAgents(other *State) bool {
 	return s.tree(intent.KindAgent) == other.tree(intent.KindAgent) && s.tree(intent.KindAgentCA) == other.tree(intent.KindAgentCA) &&
 		s.timeline.ID == other.timeline.ID
 }
-
-// PutAgent returns the operation that replaces the agent record of a cluster. It fails
-// with [intent.Precondition] if that has changed since s.
-func (s *State) PutAgent(cluster intent.Path, spec intent.AgentSpec) intent.Op {
-	return s.Replace(intent.AgentPath(cluster), &spec)
-}

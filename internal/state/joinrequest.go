@@ -40,19 +40,3 @@ func (s *State) HasLapsed(request *intent.Object, now time.Time) bool {
 	spec := request.JoinRequestSpec()
 	return !now.Before(spec.ExpiresAt) || spec.SharedToken != "" && s.SharedToken(spec.SharedToken) == nil
 }
-
-// Replace returns the operation that creates or replaces an object which Meshwright writes. It
-// fails with [intent.Precondition] if the object has changed since s.
-func (s *State) Replace(p intent.Path, spec intent.Spec) intent.Op {
-	op := intent.Op{Method: intent.Put, Path: p, Object: &intent.Object{Path: p, Metadata: intent.Metadata{Name: p.Name()}, Spec: spec}, IfNoneMatch: true}
-	if old := s.Get(p); old != nil {
-		op.IfNoneMatch, op.IfMatch = false, []string{old.Metadata.ResourceVersion}
-	}
-	return op
-}
-
-// DeleteOp returns the operation that deletes an object. It fails with [intent.Precondition] if
-// the object has changed meanwhile.
-func DeleteOp(o *intent.Object) intent.Op {
-	return intent.Op{Method: intent.Delete, Path: o.Path, IfMatch: []string{o.Metadata.ResourceVersion}}
-}

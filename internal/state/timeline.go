@@ -102,7 +102,7 @@ func (tx *Txn) applyFork(f *Fork) error {
 func (s *State) Accept(cluster intent.Path, now time.Time) intent.Op {
 	agent := s.Agent(cluster)
 	agent.Accepted = intent.Acceptance{Timeline: s.Timeline().ID, At: now.UTC()}
-	return s.PutAgent(cluster, agent)
+	return intent.PutOp(intent.AgentPath(cluster), &agent)
 }
 
 // AcceptedAt returns when an admin accepted the store's timeline for a cluster. It is zero if none has.

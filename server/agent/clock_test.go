@@ -83,6 +83,6 @@ func TestExpiredCertificate(t *testing.T) {
 		}
 		return false
 	})
-	f.store.MustApply(t, f.store.State().PutAgent(cluster, intent.AgentSpec{JoinTokens: []intent.JoinToken{{UsedBy: key, ExpiresAt: time.Now().Add(time.Hour)}}}))
+	f.store.MustApply(t, intent.PutOp(intent.AgentPath(cluster), &intent.AgentSpec{JoinTokens: []intent.JoinToken{{UsedBy: key, ExpiresAt: time.Now().Add(time.Hour)}}}))
 	f.waitInSync(r, h)
 }

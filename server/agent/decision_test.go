@@ -83,7 +83,7 @@ func (f *fleet) replaceHub(h *hub) *hub {
 // newToken stores a join token for a cluster.
 func (f *fleet) newToken(cluster intent.Path) string {
 	token, hash := access.NewJoinToken(cluster)
-	f.store.MustApply(f.t, f.store.State().PutAgent(cluster, intent.AgentSpec{JoinTokens: []intent.JoinToken{{Hash: hash, ExpiresAt: time.Now().Add(time.Hour)}}}))
+	f.store.MustApply(f.t, intent.PutOp(intent.AgentPath(cluster), &intent.AgentSpec{JoinTokens: []intent.JoinToken{{Hash: hash, ExpiresAt: time.Now().Add(time.Hour)}}}))
 	return f.ca.Pin(token)
 }
 

@@ -37,14 +37,14 @@ func requestApproval(st *state.State, a *applicant, reason, sharedToken string) 
 }
 
 func createRequest(st *state.State, a *applicant, request *intent.JoinRequestSpec) (admission, error) {
-	ops := []intent.Op{st.Replace(a.requestPath(), request)}
+	ops := []intent.Op{intent.PutOp(a.requestPath(), request)}
 	var ofCluster, ofToken int
 	for o := range st.List(intent.KindJoinRequest, "") {
 		switch other := o.JoinRequestSpec(); {
 		case o.Path == a.requestPath():
 		case st.HasLapsed(o, a.now):
 			if len(ops) <= maxLapsedDeletes {
-				ops = append(ops, state.DeleteOp(o))
+				ops = append(ops, intent.Op{Method: intent.Delete, Path: o.Path})
 			}
 		case !other.Denied && other.SharedToken == request.SharedToken:
 			ofToken++

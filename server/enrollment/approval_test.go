@@ -16,14 +16,13 @@ import (
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/agentpb"
-	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/server/enrollment"
 )
 
 // sharedToken returns a shared token that is good for an hour, as a function of a site's name.
 func (h *hub) sharedToken() (forSite func(name string) string, id string) {
 	token, id, hash := access.NewSharedToken("acme")
-	h.apply(h.store.State().Replace(intent.SharedTokenPath(id), &intent.SharedTokenSpec{Hash: hash, Provider: "acme", TrustDomainSuffix: "example", ExpiresAt: h.now.Add(time.Hour)}))
+	h.apply(intent.PutOp(intent.SharedTokenPath(id), &intent.SharedTokenSpec{Hash: hash, Provider: "acme", TrustDomainSuffix: "example", ExpiresAt: h.now.Add(time.Hour)}))
 	return func(name string) string { return strings.Replace(token, access.AnyCluster, name, 1) }, id
 }
 
@@ -59,13 +58,13 @@ func TestRequestLimits(t *testing.T) {
 	var ops []intent.Op
 	for i := range 995 {
 		p := intent.JoinRequestPath(intent.ClusterPath("acme", fmt.Sprint("site-", i)), "key")
-		ops = append(ops, h.store.State().Replace(p, &intent.JoinRequestSpec{SharedToken: id, ExpiresAt: h.now.Add(time.Hour)}))
+		ops = append(ops, intent.PutOp(p, &intent.JoinRequestSpec{SharedToken: id, ExpiresAt: h.now.Add(time.Hour)}))
 	}
 	h.apply(ops...)
 	try("a thousand sites wait", shared("shop-3"), newAgent(t))
 	h.now = h.now.Add(time.Hour)
 	try("the token has expired", shared("shop-2"), newAgent(t), waiting)
-	h.apply(state.DeleteOp(h.store.State().Get(intent.SharedTokenPath(id))))
+	h.apply(intent.Op{Method: intent.Delete, Path: intent.SharedTokenPath(id)})
 	try("it is revoked", shared("shop-2"), waiting)
 	h.now = h.now.Add(7 * 24 * time.Hour)
 	try("a request deletes lapsed ones", used, newAgent(t))

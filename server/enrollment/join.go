@@ -50,9 +50,9 @@ func useToken(st *state.State, a *applicant, i int) admission {
 	agent := st.Agent(a.cluster)
 	agent.JoinTokens = slices.Clone(agent.JoinTokens)
 	agent.JoinTokens[i].UsedAt, agent.JoinTokens[i].UsedBy = a.now, a.fingerprint
-	ops := []intent.Op{st.PutAgent(a.cluster, agent)}
+	ops := []intent.Op{intent.PutOp(intent.AgentPath(a.cluster), &agent)}
 	if request := st.Get(a.requestPath()); request != nil {
-		ops = append(ops, state.DeleteOp(request))
+		ops = append(ops, intent.Op{Method: intent.Delete, Path: request.Path})
 	}
 	return admission{ops: ops}
 }

@@ -87,12 +87,12 @@ func (h *hub) token() string {
 	token, hash := access.NewJoinToken(shop)
 	agent := h.store.State().Agent(shop)
 	agent.JoinTokens = append(agent.JoinTokens[:len(agent.JoinTokens):len(agent.JoinTokens)], intent.JoinToken{Hash: hash, ExpiresAt: h.now.Add(time.Hour)})
-	h.apply(h.store.State().PutAgent(shop, agent))
+	h.apply(intent.PutOp(intent.AgentPath(shop), &agent))
 	return token
 }
 
 func (h *hub) revoke() {
-	h.apply(h.store.State().PutAgent(shop, intent.AgentSpec{CertificatesValidFrom: h.now}))
+	h.apply(intent.PutOp(intent.AgentPath(shop), &intent.AgentSpec{CertificatesValidFrom: h.now}))
 }
 
 func (h *hub) deleteCluster() { h.apply(intent.Op{Method: intent.Delete, Path: shop}) }
@@ -304,7 +304,7 @@ func TestRenewalKeepsStart(t *testing.T) {
 		t.Fatal(rejection)
 	}
 	for _, record := range []intent.AgentSpec{{}, revoked} {
-		h.apply(h.store.State().PutAgent(shop, record))
+		h.apply(intent.PutOp(intent.AgentPath(shop), &record))
 		if rejection := r.renew(h, asIs); rejection != "" {
 			t.Fatal(rejection)
 		}
