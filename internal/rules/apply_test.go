@@ -249,6 +249,7 @@ func (s *scenario) apply(c Command) string { return s.write(write{Command: c}) }
 func (s *scenario) write(c write) string {
 	s.t.Helper()
 	c.At, c.By, c.Authorization = s.at, s.by, s.authorization
+	c.Confined = s.authorization != nil && !s.state.HasRole(s.by, s.authorization.Groups, intent.EditAllProjects)
 	if c.Kind == Transact {
 		c.Lease = s.on
 	}

@@ -5,15 +5,6 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// isConfined reports whether the author of a command may write to some projects
-// only.
-func isConfined(s *state.State, c Command) bool {
-	if c.Authorization == nil {
-		return c.Confined
-	}
-	return !s.HasRole(c.By, c.Authorization.Groups, intent.EditAllProjects)
-}
-
 // Authorize refuses a command whose author lacks a role that it takes.
 func Authorize(s *state.State, c Command) error {
 	if c.Authorization == nil {

@@ -27,7 +27,7 @@ type Command struct {
 	At   time.Time
 
 	By       string // the author; empty if the server does not identify callers
-	Confined bool   // the author may write to some projects only; ignored if there is an Authorization
+	Confined bool   // the author may write to some projects only
 
 	// Authorization lists the roles that the author needs. It is nil if no role binding has to allow the
 	// command: for the server's own commands, and for admins in the server's configuration.

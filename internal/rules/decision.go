@@ -164,7 +164,7 @@ func (tx *txn) changeObjects(c Command, r *Result) error {
 		return err
 	}
 	tx.retainRoutes(c)
-	if c.Kind == Transact && isConfined(tx.base, c) {
+	if c.Kind == Transact && c.Confined {
 		return tx.checkQuotas()
 	}
 	return nil

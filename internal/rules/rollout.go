@@ -117,7 +117,7 @@ func (tx *txn) startRollout(c Command, effects []intent.Effect, diverted map[int
 	}
 	r.Projects = intent.ProjectsOf(intent.PathsOf(r.Ops))
 	r.KnownFailures = reportedFailures(st, r.Progress.Steps)
-	setAuthor(tx.base, &r, c)
+	setAuthor(&r, c)
 
 	if err := tx.makeRoomForRollout(&r); err != nil {
 		return err
@@ -312,7 +312,7 @@ func (tx *txn) carryRollout(c Command, o *intent.Object, changed []intent.Path) 
 // supersede ends a rollout that the command contradicts. It refuses the write of a tenant instead, if the
 // rollout changes other projects or clusters than the write does.
 func (tx *txn) supersede(p intent.Path, r intent.RolloutSpec, c Command, contradiction error) error {
-	if c.Kind == Transact && isConfined(tx.base, c) {
+	if c.Kind == Transact && c.Confined {
 		isWritten := map[intent.Path]bool{}
 		for _, op := range c.Ops {
 			isWritten[cmp.Or(op.Path.Project(), op.Path)] = true

@@ -7,7 +7,6 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
-	"github.com/meshwright/meshwright/internal/state"
 )
 
 // A rollout is a write that takes time, so its author must be allowed to make it until its end. Otherwise
@@ -15,8 +14,8 @@ import (
 // once would put clients ahead of their servers. No action leads from a rollback to the change again.
 
 // setAuthor notes the author of a rollout, and the roles that must stay bound to the author.
-func setAuthor(s *state.State, r *intent.RolloutSpec, c Command) {
-	r.By, r.Confined = c.By, isConfined(s, c)
+func setAuthor(r *intent.RolloutSpec, c Command) {
+	r.By, r.Confined = c.By, c.Confined
 	if c.Authorization == nil {
 		return
 	}
