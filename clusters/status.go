@@ -86,11 +86,9 @@ func (c *Connection) status(member string) response.ConnectionStatus {
 }
 
 func (t *typeState) status() response.TypeStatus {
-	sent := t.sent
-	s := response.TypeStatus{Type: t.name, Sent: &sent, Rejected: t.rejected}
+	s := response.TypeStatus{Type: t.name, Sent: new(t.sent), Rejected: t.rejected}
 	if t.acknowledged.Version != "" {
-		acknowledged := t.acknowledged
-		s.Acknowledged = &acknowledged
+		s.Acknowledged = new(t.acknowledged)
 	}
 	return s
 }

@@ -83,9 +83,8 @@ func recoverDir(c Config, dryRun bool) (recovery Recovery, err error) {
 	}
 	st := fsm.view.Load().state
 	recovery.StoreID, recovery.Revision, recovery.NewStoreID = st.StoreID(), st.Revision(), fsm.newStoreID
-	for e := range st.History() {
+	if e := st.LastChange(); e != nil {
 		recovery.LastChange = e.At
-		break
 	}
 	return recovery, nil
 }

@@ -29,12 +29,8 @@ func DefaultSettings() Settings {
 // WithDefaults returns s with its empty fields filled in from other.
 func (s Settings) WithDefaults(other Settings) Settings {
 	s.HostSuffix = cmp.Or(s.HostSuffix, other.HostSuffix)
-	if !s.VIPv4.IsValid() {
-		s.VIPv4 = other.VIPv4
-	}
-	if !s.VIPv6.IsValid() {
-		s.VIPv6 = other.VIPv6
-	}
+	s.VIPv4 = cmp.Or(s.VIPv4, other.VIPv4)
+	s.VIPv6 = cmp.Or(s.VIPv6, other.VIPv6)
 	return s
 }
 

@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -239,12 +240,7 @@ func (c *Cluster) Group() intent.Path {
 }
 
 // RootNamespace is the namespace of the cluster's mesh-wide objects.
-func (c *Cluster) RootNamespace() string {
-	if c.Spec.Istio != nil && c.Spec.Istio.RootNamespace != "" {
-		return c.Spec.Istio.RootNamespace
-	}
-	return "istio-system"
-}
+func (c *Cluster) RootNamespace() string { return plan.RootNamespace(c.Spec) }
 
 // intentFor returns the path of the Istio resource for an object. The objects of a namespace are
 // together.

@@ -33,10 +33,7 @@ func (s *State) DescribeClusters(clusters []intent.Path) string {
 	case others == 0:
 		return fmt.Sprintf("%d clusters with %s", len(clusters), selector)
 	case others <= response.MaxNamedClusters:
-		missing := slices.DeleteFunc(matching, func(p intent.Path) bool {
-			_, isMember := slices.BinarySearch(clusters, p)
-			return isMember
-		})
+		missing := slices.DeleteFunc(matching, func(p intent.Path) bool { return contains(clusters, p) })
 		return fmt.Sprintf("%d clusters with %s (not %s)", len(clusters), selector, clusterNames(missing))
 	}
 	if regions := s.regionsOf(clusters, matching); regions != "" {
@@ -123,10 +120,7 @@ func (s *State) narrowestSelector(labels map[string]string) (selector string, ma
 		if i == 0 {
 			matching = having[label]
 		} else {
-			matching = slices.DeleteFunc(matching, func(p intent.Path) bool {
-				_, has := slices.BinarySearch(having[label], p)
-				return !has
-			})
+			matching = slices.DeleteFunc(matching, func(p intent.Path) bool { return !contains(having[label], p) })
 		}
 		if len(matching) != before {
 			terms = append(terms, strings.TrimSuffix(label, "="))

@@ -23,10 +23,7 @@ func (s *State) GroupsInNamespace(namespace string, cluster intent.Path) []*inte
 	if c == nil {
 		return nil
 	}
-	var paths []intent.Path
-	for p := range s.Lookup(ByNamespace, namespace+string(cluster)) {
-		paths = append(paths, p)
-	}
+	paths := slices.Collect(s.Lookup(ByNamespace, namespace+string(cluster)))
 	for p := range s.Lookup(ByNamespace, namespace) {
 		if choosesByLabel(s.Get(p), c) {
 			paths = append(paths, p)

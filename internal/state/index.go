@@ -2,6 +2,7 @@ package state
 
 import (
 	"iter"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -256,9 +257,7 @@ func addClusterKeys(o *intent.Object, add func(Index, string)) {
 func (s *State) namespacedObjects(group intent.Path) []*intent.Object {
 	var out []*intent.Object
 	for _, k := range []intent.Kind{intent.KindService, intent.KindExternalService, intent.KindIstioResource} {
-		for o := range s.List(k, group) {
-			out = append(out, o)
-		}
+		out = slices.AppendSeq(out, s.List(k, group))
 	}
 	return out
 }
