@@ -34,9 +34,6 @@ func openDataDir(dir, keyFile string, log *slog.Logger) (d dataDir, err error) {
 	if d.keys, err = archive.ReadKeyring(keyFile); err != nil {
 		return d, err
 	}
-	if _, err := os.Stat(filepath.Join(dir, "log")); err == nil { // else it would pass for a new directory
-		return d, fmt.Errorf("%s: %w", filepath.Join(dir, "log"), state.ErrEarlierFormat)
-	}
 	if err := checkLogExists(dir); err != nil {
 		return d, err
 	}

@@ -125,17 +125,6 @@ func TestUnfinishedBootstrap(t *testing.T) {
 	mustPropose(t, mustBeReady(t, c), cluster("a"))
 }
 
-func TestRefuseEarlierLog(t *testing.T) {
-	c := testConfig(t.TempDir())
-	path := filepath.Join(c.Dir, "log")
-	if err := os.Mkdir(path, 0o700); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := Open(c); err == nil || !strings.Contains(err.Error(), path) || !errors.Is(err, state.ErrEarlierFormat) {
-		t.Errorf("error %v, want one that says how to go on", err)
-	}
-}
-
 // TestRefuseEarlierFormat opens directories that have no format, or an earlier one. Their logs
 // must not grow, because the earlier version has to read them for an export.
 func TestRefuseEarlierFormat(t *testing.T) {
