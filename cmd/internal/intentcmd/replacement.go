@@ -7,6 +7,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/routing"
 	"github.com/meshwright/meshwright/cmd/internal/documents"
 	"github.com/meshwright/meshwright/intentapi/client"
 )
@@ -65,9 +66,9 @@ func (r replacements) keepTogether(ops []client.Operation) []client.Operation {
 
 func needsOtherService(op client.Operation) bool {
 	var body struct {
-		Spec struct{ Mirror struct{ Service string } }
+		Spec struct{ Mirror routing.Mirror }
 	}
-	return json.Unmarshal(op.Body, &body) == nil && body.Spec.Mirror.Service != ""
+	return json.Unmarshal(op.Body, &body) == nil && body.Spec.Mirror.Inbound != ""
 }
 
 // readWithin returns a service or client and the objects within it, without their states.
