@@ -34,9 +34,9 @@ func (r *request) earlierState(cluster intent.Path, revision intent.Revision) (*
 	return st, nil
 }
 
-// setAt returns the State at a moment, which is a revision or a time (RFC 3339). place is the field
+// stateAt returns the State at a moment, which is a revision or a time (RFC 3339). place is the field
 // of the request that gives it.
-func (r *request) setAt(cluster intent.Path, moment, place string) (*state.State, error) {
+func (r *request) stateAt(cluster intent.Path, moment, place string) (*state.State, error) {
 	if revision, err := strconv.ParseUint(moment, 10, 64); err == nil {
 		return r.earlierState(cluster, intent.Revision(revision))
 	}

@@ -14,11 +14,11 @@ func getDiff(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	from, err := r.setAt(cluster, r.Gin.Query("from"), "?from")
+	from, err := r.stateAt(cluster, r.Gin.Query("from"), "?from")
 	if err != nil {
 		return nil, err
 	}
-	to, err := r.setAt(cluster, r.Gin.DefaultQuery("to", r.State.Revision().String()), "?to")
+	to, err := r.stateAt(cluster, r.Gin.DefaultQuery("to", r.State.Revision().String()), "?to")
 	if err != nil {
 		return nil, err
 	}

@@ -182,7 +182,7 @@ func (r *request) respondWithToken(create func(*access.CA) (*response.JoinToken,
 	return &rest.Response{Status: http.StatusCreated, Body: answer, Revision: done.Revision}, nil
 }
 
-// commitLatest commits the operations that build derives from r.Set, which is the State of each attempt.
+// commitLatest commits the operations that build derives from r.State, which is the State of each attempt.
 func (r *request) commitLatest(build func() ([]intent.Op, error)) (commitResult, error) {
 	return r.commit(func(st *state.State) (rules.Command, error) {
 		r.State = st

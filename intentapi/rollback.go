@@ -86,7 +86,7 @@ func restoreIntent(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	earlier, err := r.setAt("", fmt.Sprint(body["to"]), "/to")
+	earlier, err := r.stateAt("", fmt.Sprint(body["to"]), "/to")
 	if err != nil {
 		return nil, err
 	}

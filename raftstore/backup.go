@@ -21,5 +21,5 @@ func (s *Store) ReadBackup(r io.Reader) (*state.State, error) {
 	if err != nil {
 		return nil, err
 	}
-	return archive.ReadSet(decrypted, s.config.newestFormat)
+	return archive.ReadState(decrypted, s.config.newestFormat)
 }

@@ -141,7 +141,7 @@ func (f *fsm) Snapshot() (raft.FSMSnapshot, error) {
 // Restore reads and verifies a whole snapshot before it publishes the State. The recent
 // changes start anew, since a snapshot has no transactions.
 func (f *fsm) Restore(r io.ReadCloser) error {
-	st, err := archive.ReadSet(r, f.newestFormat)
+	st, err := archive.ReadState(r, f.newestFormat)
 	if err != nil {
 		f.restoreErr = err
 		return err

@@ -125,7 +125,7 @@ func (s *Store) writeBackupFile(ctx context.Context, f *os.File, st *state.State
 	}
 	decrypted, err := s.keys.OpenBackup(io.NewSectionReader(f, 0, size))
 	if err == nil {
-		err = archive.VerifySet(decrypted, s.config.newestFormat)
+		err = archive.VerifyState(decrypted, s.config.newestFormat)
 	}
 	if err != nil {
 		return 0, fmt.Errorf("verify the backup: %w", err)

@@ -23,8 +23,8 @@ func (o *Observer) newHistory(st *state.State, p intent.Path) *history {
 	}
 }
 
-// setAt returns the State of a revision. It goes back from the nearest later one that it has.
-func (h *history) setAt(revision intent.Revision) *state.State {
+// stateAt returns the State of a revision. It goes back from the nearest later one that it has.
+func (h *history) stateAt(revision intent.Revision) *state.State {
 	revision = min(revision, h.current.Revision())
 	if h.states[revision] == nil {
 		from := h.current
@@ -41,7 +41,7 @@ func (h *history) setAt(revision intent.Revision) *state.State {
 // snapshotAt returns the configuration of a cluster at a revision, or nil if it was not registered.
 func (h *history) snapshotAt(revision intent.Revision, cluster intent.Path) *snapshot.Snapshot {
 	if h.builders[revision] == nil {
-		h.builders[revision] = h.cache.Builder(h.setAt(revision), h.path)
+		h.builders[revision] = h.cache.Builder(h.stateAt(revision), h.path)
 	}
 	return h.builders[revision](cluster)
 }

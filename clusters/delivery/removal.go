@@ -42,7 +42,7 @@ func (o *Observer) newRemoval(st *state.State, p intent.Path, deletedAt intent.R
 func (r *removal) formerClusters(affected []intent.Path) (out []intent.Path) {
 	var last []intent.Path
 	if r.deletedAt > 0 {
-		last = plan.ClustersOf(r.history.setAt(r.deletedAt-1), r.path)
+		last = plan.ClustersOf(r.history.stateAt(r.deletedAt-1), r.path)
 	}
 	for o := range r.state.List(intent.KindCluster, "") {
 		if o.IsQuarantined() { // it will confirm nothing, so nobody may wait for it
@@ -64,7 +64,7 @@ func (r *removal) mayHaveIntent(cluster intent.Path) bool {
 		return true
 	}
 	return slices.ContainsFunc([]intent.Revision{acknowledged, installed, stored.LatestRevision()}, func(revision intent.Revision) bool {
-		return revision > 0 && len(plan.UnitsOfIntent(r.history.setAt(revision).ForCluster(cluster), cluster, r.path)) > 0
+		return revision > 0 && len(plan.UnitsOfIntent(r.history.stateAt(revision).ForCluster(cluster), cluster, r.path)) > 0
 	})
 }
 

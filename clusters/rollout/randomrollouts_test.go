@@ -42,7 +42,7 @@ func reloaded(t *testing.T, st *state.State) *state.State {
 	if _, err := archive.WriteState(t.Context(), &file, st); err != nil {
 		t.Fatal(err)
 	}
-	out, err := archive.ReadSet(&file, state.NewestFormat)
+	out, err := archive.ReadState(&file, state.NewestFormat)
 	if err != nil {
 		t.Fatal(err)
 	}

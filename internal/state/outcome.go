@@ -35,14 +35,14 @@ type Outcome struct {
 
 	ResetClusters []intent.Path              `json:"resetClusters,omitempty"` // their status is deleted
 	Tombstones    []Tombstone                `json:"tombstones,omitempty"`
-	Claim         *intent.RegistrationStatus `json:"claim,omitempty"`
+	Registration  *intent.RegistrationStatus `json:"registration,omitempty"`
 	Statuses      []intent.ClusterStatus     `json:"statuses,omitempty"`
 
-	RetiredAuthorities *[]string        `json:"retiredAuthorities,omitempty"`
-	Lease              *LeaseChange     `json:"lease,omitempty"`
-	Receipt            *Receipt         `json:"receipt,omitempty"`
-	Settings           *intent.Settings `json:"settings,omitempty"`
-	Fork               *Fork            `json:"fork,omitempty"`
+	RetiredCAs *[]string        `json:"retiredCas,omitempty"`
+	Lease      *LeaseChange     `json:"lease,omitempty"`
+	Receipt    *Receipt         `json:"receipt,omitempty"`
+	Settings   *intent.Settings `json:"settings,omitempty"`
+	Fork       *Fork            `json:"fork,omitempty"`
 
 	// The store proposes these fields itself.
 	StoreID        string        `json:"storeId,omitempty"` // applies only if the store has no ID yet
@@ -150,11 +150,11 @@ func (tx *Txn) apply(o *Outcome) ([]Change, error) {
 	for _, update := range o.Statuses {
 		tx.updateStatus(update)
 	}
-	if o.Claim != nil {
-		tx.PutRegistration(o.Claim)
+	if o.Registration != nil {
+		tx.PutRegistration(o.Registration)
 	}
-	if o.RetiredAuthorities != nil {
-		tx.next.retiredCAs = *o.RetiredAuthorities
+	if o.RetiredCAs != nil {
+		tx.next.retiredCAs = *o.RetiredCAs
 	}
 	if o.Settings != nil {
 		tx.applySettings(*o.Settings)

@@ -58,7 +58,7 @@ func examples() map[string]*Outcome {
 			Strategy: waves.Strategy{Waves: []waves.Wave{{Percent: 10}}, Soak: "1m", Absent: waves.Absence{Policy: waves.Skip}, Metric: &waves.Metric{Query: "up", Min: new(0.0)}},
 			Progress: waves.Progress{Steps: []waves.Step{{Wave: 1, Clusters: []string{"acme/a"}, Required: map[waves.Phase][]string{waves.Progressing: {"acme/a"}}}}},
 		}}}}},
-		"status": {Claim: &intent.RegistrationStatus{Cluster: a}, Statuses: []intent.ClusterStatus{{
+		"status": {Registration: &intent.RegistrationStatus{Cluster: a}, Statuses: []intent.ClusterStatus{{
 			Cluster: a, Types: map[string]intent.Acknowledgment{"g/A": acknowledged, "g/B": acknowledged}, Snapshot: &acknowledged,
 			Facts: &intent.FactsStatus{Digest: "51c0", At: epoch, Facts: &intent.ClusterFacts{}},
 			Installer: &intent.InstallerStatus{
@@ -72,7 +72,7 @@ func examples() map[string]*Outcome {
 		}}},
 		"lease":    {Lease: &LeaseChange{Lease: intent.Lease{Name: "deploy", Holder: "pod-1", Duration: "15s", Token: 7}, IsRelease: true, Expired: []string{"old"}}},
 		"settings": {Writes: Keys{wildcardKey}, Settings: new(intent.DefaultSettings())},
-		"fork":     {Writes: Keys{wildcardKey}, RetiredAuthorities: &[]string{}, Fork: &Fork{timeline.Timeline{ID: "0f1e"}, slices.Collect(New().Records())}},
+		"fork":     {Writes: Keys{wildcardKey}, RetiredCAs: &[]string{}, Fork: &Fork{timeline.Timeline{ID: "0f1e"}, slices.Collect(New().Records())}},
 		"store":    {StoreID: "0f1e", Format: NewestFormat, RequestsDigest: true},
 		"chunk":    {Chunk: &Chunk{ID: "0f1e", Number: 3, IsLast: true, Data: []byte("data")}},
 	}

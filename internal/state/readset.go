@@ -52,7 +52,7 @@ const (
 	objectSpace       = "/object"
 	addressSpace      = "/address"
 	tombstoneSpace    = "/tombstone"
-	registrationSpace = "/claim"
+	registrationSpace = "/registration"
 	leaseSpace        = "/lease"
 	receiptSpace      = "/receipt"
 	settingsSpace     = "/settings" // only the wildcard writes it

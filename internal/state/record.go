@@ -30,7 +30,7 @@ type Record struct {
 	Status       *intent.ClusterStatus      `json:"status,omitempty"`
 	Receipt      *Receipt                   `json:"receipt,omitempty"`
 	Tombstone    *Tombstone                 `json:"tombstone,omitempty"`
-	Claim        *intent.RegistrationStatus `json:"claim,omitempty"`
+	Registration *intent.RegistrationStatus `json:"registration,omitempty"`
 	HistoryEntry *StoredHistoryEntry        `json:"edit,omitempty"`
 	HistoryGap   *HistoryGap                `json:"historyGap,omitempty"`
 	Chunk        *Chunk                     `json:"chunk,omitempty"`
@@ -49,8 +49,8 @@ type Header struct {
 
 	HistoryHorizon intent.Revision `json:"historyHorizon,omitempty"`
 
-	Timeline           *timeline.Timeline `json:"timeline,omitempty"`
-	RetiredAuthorities []string           `json:"retiredAuthorities,omitempty"`
+	Timeline   *timeline.Timeline `json:"timeline,omitempty"`
+	RetiredCAs []string           `json:"retiredCas,omitempty"`
 }
 
 // StoredObject is an object with its path.
@@ -94,7 +94,7 @@ type StoredHistoryEntry struct {
 func (s *State) Records() iter.Seq[Record] {
 	return func(yield func(Record) bool) {
 		header := &Header{Format: s.format, Revision: s.revision, At: s.at, Settings: s.settings, StoreID: s.storeID}
-		header.RetiredAuthorities = s.retiredCAs
+		header.RetiredCAs = s.retiredCAs
 		if s.timeline.ID != "" {
 			header.Timeline = &s.timeline
 		}
@@ -112,7 +112,7 @@ func (s *State) Records() iter.Seq[Record] {
 		}
 		_ = yieldTree(s.vips, yield, func(host string, vip intent.VIP) Record { return Record{VIP: &StoredVIP{host, vip}} }) &&
 			yieldTree(s.statuses, yield, func(_ intent.Path, c intent.ClusterStatus) Record { return Record{Status: &c} }) &&
-			yieldTree(s.registrations, yield, func(_ intent.Path, c *intent.RegistrationStatus) Record { return Record{Claim: c} }) &&
+			yieldTree(s.registrations, yield, func(_ intent.Path, c *intent.RegistrationStatus) Record { return Record{Registration: c} }) &&
 			yieldTree(s.tombstones, yield, func(p intent.Path, at time.Time) Record { return Record{Tombstone: &Tombstone{p, at}} }) &&
 			yieldTree(s.leases, yield, func(_ string, l intent.Lease) Record { return Record{Lease: &l} }) &&
 			yieldTree(s.bySeq, yield, s.receiptRecord) &&
@@ -187,14 +187,14 @@ func FromRecords(records iter.Seq2[Record, error]) (*State, error) {
 		case r.Header != nil:
 			headed = true
 		case !headed:
-			return nil, fmt.Errorf("read stored set: its header is missing")
+			return nil, fmt.Errorf("read stored state: its header is missing")
 		}
 		if err := s.add(r); err != nil {
-			return nil, fmt.Errorf("read stored set: %w", err)
+			return nil, fmt.Errorf("read stored state: %w", err)
 		}
 	}
 	if !headed {
-		return nil, fmt.Errorf("read stored set: it is empty")
+		return nil, fmt.Errorf("read stored state: it is empty")
 	}
 	return s, nil
 }
@@ -206,7 +206,7 @@ func (s *State) add(r Record) error {
 		s.format, s.history.horizon = r.Header.Format, r.Header.HistoryHorizon
 		s.revision, s.at = r.Header.Revision, r.Header.At
 		s.settings, s.recent.sequence, s.storeID = r.Header.Settings, r.Header.Sequence, r.Header.StoreID
-		s.retiredCAs = r.Header.RetiredAuthorities
+		s.retiredCAs = r.Header.RetiredCAs
 		if r.Header.Timeline != nil {
 			s.timeline = *r.Header.Timeline
 		}
@@ -221,8 +221,8 @@ func (s *State) add(r Record) error {
 		open(s.statuses).Set(r.Status.Cluster, *r.Status)
 	case r.Tombstone != nil:
 		open(s.tombstones).Set(r.Tombstone.Cluster, r.Tombstone.RevokedBefore)
-	case r.Claim != nil:
-		open(s.registrations).Set(r.Claim.Cluster, r.Claim)
+	case r.Registration != nil:
+		open(s.registrations).Set(r.Registration.Cluster, r.Registration)
 	case r.Writes != nil:
 		s.recent.append(r.Writes)
 	case r.Chunk != nil:

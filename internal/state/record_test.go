@@ -15,9 +15,9 @@ func TestFromRecordsRefuses(t *testing.T) {
 		records []Record
 		want    string
 	}{
-		"nothing":   {nil, "read stored set: it is empty"},
-		"no header": {[]Record{{VIP: &StoredVIP{}}}, "read stored set: its header is missing"},
-		"newer":     {[]Record{header, {}}, "read stored set: a record of unknown content: a newer release wrote it"},
+		"nothing":   {nil, "read stored state: it is empty"},
+		"no header": {[]Record{{VIP: &StoredVIP{}}}, "read stored state: its header is missing"},
+		"newer":     {[]Record{header, {}}, "read stored state: a record of unknown content: a newer release wrote it"},
 	} {
 		s, err := FromRecords(withoutErrors(test.records))
 		if s != nil || err == nil || err.Error() != test.want {

@@ -42,5 +42,5 @@ func (s *State) Registration(cluster intent.Path) *intent.RegistrationStatus {
 func (tx *Txn) PutRegistration(status *intent.RegistrationStatus) {
 	writable(tx, &tx.next.registrations).Set(status.Cluster, status)
 	track(tx.writes, registrationSpace, status.Cluster)
-	tx.outcome.Claim = status
+	tx.outcome.Registration = status
 }

@@ -62,7 +62,7 @@ func (tx *Txn) SetRetiredCAs(hashes []string) {
 		return
 	}
 	hashes = append([]string{}, hashes...) // nil would be encoded as no change
-	tx.next.retiredCAs, tx.outcome.RetiredAuthorities = hashes, &hashes
+	tx.next.retiredCAs, tx.outcome.RetiredCAs = hashes, &hashes
 	track(tx.writes, objectSpace, intent.AgentCAPath)
 }
 

@@ -32,7 +32,7 @@ func (k Keyring) WriteBackup(ctx context.Context, w io.Writer, st *state.State) 
 	return err
 }
 
-// OpenBackup returns the stream in a backup, for [ReadSet] or [VerifySet].
+// OpenBackup returns the stream in a backup, for [ReadState] or [VerifyState].
 func (k Keyring) OpenBackup(r io.Reader) (io.Reader, error) {
 	b := bufio.NewReaderSize(r, ageChunkSize)
 	if !isEncrypted(b) {

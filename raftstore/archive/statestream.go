@@ -32,7 +32,7 @@ import (
 // the trailer, and no record is split between blocks. The records are defined in
 // internal/state/record.go.
 const (
-	setMagic     = "MWSET\r\n"
+	stateMagic   = "MWSET\r\n"
 	blockSize    = 256 << 10 // uncompressed bytes that make a block full
 	maxBlockSize = 4 << 20   // uncompressed: an almost full block, and one more record
 )
@@ -46,8 +46,8 @@ var (
 
 // WriteState writes a State and returns the number of bytes. It gives up when ctx is done.
 func WriteState(ctx context.Context, w io.Writer, st *state.State) (int64, error) {
-	sw := &setWriter{ctx: ctx, w: w, sum: sha256.New()}
-	sw.write(append([]byte(setMagic), byte(st.Format())))
+	sw := &stateWriter{ctx: ctx, w: w, sum: sha256.New()}
+	sw.write(append([]byte(stateMagic), byte(st.Format())))
 	var block []byte
 	for r := range st.Records() {
 		var err error
@@ -70,7 +70,7 @@ func WriteState(ctx context.Context, w io.Writer, st *state.State) (int64, error
 	return sw.n, sw.err
 }
 
-type setWriter struct {
+type stateWriter struct {
 	ctx    context.Context
 	w      io.Writer
 	sum    hash.Hash // of all that was written
@@ -79,7 +79,7 @@ type setWriter struct {
 	err    error  // the first one; after it, nothing is written
 }
 
-func (w *setWriter) write(p []byte) {
+func (w *stateWriter) write(p []byte) {
 	if w.err == nil {
 		w.err = w.ctx.Err()
 	}
@@ -92,7 +92,7 @@ func (w *setWriter) write(p []byte) {
 	w.n += int64(n)
 }
 
-func (w *setWriter) writeBlock(block []byte) {
+func (w *stateWriter) writeBlock(block []byte) {
 	if len(block) > maxBlockSize {
 		w.err = fmt.Errorf("a block of %d bytes exceeds %d: no reader would take it", len(block), maxBlockSize)
 	}
@@ -102,10 +102,10 @@ func (w *setWriter) writeBlock(block []byte) {
 	w.write(w.packed)
 }
 
-// ReadSet reads a stream to its end, and returns the State only when all checksums and
+// ReadState reads a stream to its end, and returns the State only when all checksums and
 // records are correct. newest is the newest format that the caller can read.
-func ReadSet(r io.Reader, newest intent.Format) (*state.State, error) {
-	sr := newSetReader(r, newest)
+func ReadState(r io.Reader, newest intent.Format) (*state.State, error) {
+	sr := newStateReader(r, newest)
 	st, err := state.FromRecords(sr.records)
 	if err == nil && st.Format() != sr.format {
 		err = fmt.Errorf("%w: it has format %d, and its header says %d", errCorrupt, sr.format, st.Format())
@@ -113,9 +113,9 @@ func ReadSet(r io.Reader, newest intent.Format) (*state.State, error) {
 	return st, err
 }
 
-// VerifySet reads a stream like [ReadSet] without building the State.
-func VerifySet(r io.Reader, newest intent.Format) error {
-	for _, err := range newSetReader(r, newest).records {
+// VerifyState reads a stream like [ReadState] without building the State.
+func VerifyState(r io.Reader, newest intent.Format) error {
+	for _, err := range newStateReader(r, newest).records {
 		if err != nil {
 			return err
 		}
@@ -123,16 +123,16 @@ func VerifySet(r io.Reader, newest intent.Format) error {
 	return nil
 }
 
-type setReader struct {
+type stateReader struct {
 	newest intent.Format
 	format intent.Format // the stream's
 	r      io.Reader     // adds the bytes that it reads to sum
 	sum    hash.Hash
 }
 
-func newSetReader(r io.Reader, newest intent.Format) *setReader {
+func newStateReader(r io.Reader, newest intent.Format) *stateReader {
 	sum := sha256.New()
-	return &setReader{newest: newest, r: io.TeeReader(bufio.NewReaderSize(r, 64<<10), sum), sum: sum}
+	return &stateReader{newest: newest, r: io.TeeReader(bufio.NewReaderSize(r, 64<<10), sum), sum: sum}
 }
 
 type decodedBlock struct {
@@ -143,7 +143,7 @@ type decodedBlock struct {
 // records yields the stream's records. An error is the last thing that it yields.
 // Decoding takes most of the time, so the next blocks are decoded while the caller works
 // on the records of one.
-func (r *setReader) records(yield func(state.Record, error) bool) {
+func (r *stateReader) records(yield func(state.Record, error) bool) {
 	err := r.readMagic()
 	var decoding []chan decodedBlock // in the stream's order
 	for err == nil || len(decoding) > 0 {
@@ -189,13 +189,13 @@ func decodeBlock(packed []byte) (b decodedBlock) {
 	return b
 }
 
-func (r *setReader) readMagic() error {
-	head, err := r.read(len(setMagic) + 1)
+func (r *stateReader) readMagic() error {
+	head, err := r.read(len(stateMagic) + 1)
 	if err != nil {
 		return err
 	}
-	r.format = intent.Format(head[len(setMagic)])
-	if string(head[:len(setMagic)]) != setMagic || r.format == 0 {
+	r.format = intent.Format(head[len(stateMagic)])
+	if string(head[:len(stateMagic)]) != stateMagic || r.format == 0 {
 		return fmt.Errorf("%w: it does not start like a snapshot", errCorrupt)
 	}
 	if r.format < state.OldestFormat {
@@ -208,7 +208,7 @@ func (r *setReader) readMagic() error {
 }
 
 // readBlock returns the next compressed block, and [io.EOF] after a correct trailer.
-func (r *setReader) readBlock() ([]byte, error) {
+func (r *stateReader) readBlock() ([]byte, error) {
 	size, err := r.readUint32()
 	if err != nil {
 		return nil, err
@@ -230,7 +230,7 @@ func (r *setReader) readBlock() ([]byte, error) {
 	return packed, err
 }
 
-func (r *setReader) readTrailer() error {
+func (r *stateReader) readTrailer() error {
 	want := r.sum.Sum(nil)
 	got, err := r.read(len(want))
 	if err != nil {
@@ -245,13 +245,13 @@ func (r *setReader) readTrailer() error {
 	return fmt.Errorf("%w: there is more after its end", errCorrupt)
 }
 
-func (r *setReader) readUint32() (uint32, error) {
+func (r *stateReader) readUint32() (uint32, error) {
 	b, err := r.read(4)
 	return binary.BigEndian.Uint32(b), err
 }
 
 // read returns the next n bytes.
-func (r *setReader) read(n int) ([]byte, error) {
+func (r *stateReader) read(n int) ([]byte, error) {
 	b := make([]byte, n)
 	_, err := io.ReadFull(r.r, b)
 	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {

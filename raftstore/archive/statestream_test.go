@@ -21,7 +21,7 @@ import (
 )
 
 // testMagic is the start of a stream of the newest format.
-var testMagic = setMagic + string([]byte{byte(state.NewestFormat)})
+var testMagic = stateMagic + string([]byte{byte(state.NewestFormat)})
 
 // newState returns a State with n clusters.
 func newState(t testing.TB, n int) *state.State {
@@ -52,13 +52,13 @@ func encode(t testing.TB, st *state.State) []byte {
 		t.Fatal(err)
 	}
 	if n != int64(b.Len()) {
-		t.Errorf("WriteSet returned %d bytes, wrote %d", n, b.Len())
+		t.Errorf("WriteState returned %d bytes, wrote %d", n, b.Len())
 	}
 	return b.Bytes()
 }
 
 func decode(stream []byte) (*state.State, error) {
-	return ReadSet(bytes.NewReader(stream), state.NewestFormat)
+	return ReadState(bytes.NewReader(stream), state.NewestFormat)
 }
 
 // countBlocks returns the number of blocks in a stream.
@@ -73,7 +73,7 @@ func countBlocks(stream []byte) int {
 	}
 }
 
-func TestWriteAndReadSet(t *testing.T) {
+func TestWriteAndReadState(t *testing.T) {
 	for _, n := range []int{0, 1, 5000} {
 		st := newState(t, n)
 		stream := encode(t, st)
@@ -90,7 +90,7 @@ func TestWriteAndReadSet(t *testing.T) {
 	}
 }
 
-func TestReadDamagedSet(t *testing.T) {
+func TestReadDamagedState(t *testing.T) {
 	stream := encode(t, newState(t, 20))
 	t.Run("cut", func(t *testing.T) {
 		for n := range stream {
@@ -145,7 +145,7 @@ func newStream(blocks ...[]byte) []byte {
 	return append(out, sum[:]...)
 }
 
-func TestReadMalformedSet(t *testing.T) {
+func TestReadMalformedState(t *testing.T) {
 	record := func(r state.Record) []byte {
 		block, err := r.Append(nil)
 		if err != nil {
@@ -179,7 +179,7 @@ func TestReadMalformedSet(t *testing.T) {
 	}
 }
 
-func TestCancelWriteSet(t *testing.T) {
+func TestCancelWriteState(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	if _, err := WriteState(ctx, new(bytes.Buffer), newState(t, 1)); !errors.Is(err, context.Canceled) {
@@ -197,9 +197,9 @@ func (w *failingWriter) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// TestFailedWriteSet lets each write fail, one at a time. A stream with a gap must never
+// TestFailedWriteState lets each write fail, one at a time. A stream with a gap must never
 // count as written.
-func TestFailedWriteSet(t *testing.T) {
+func TestFailedWriteState(t *testing.T) {
 	st := newState(t, 5000)
 	for n := 1; ; n++ {
 		w := &failingWriter{left: n}
@@ -216,7 +216,7 @@ func TestFailedWriteSet(t *testing.T) {
 	}
 }
 
-func FuzzReadSet(f *testing.F) {
+func FuzzReadState(f *testing.F) {
 	f.Add(encode(f, newState(f, 0)))
 	f.Add(encode(f, newState(f, 3)))
 	f.Add(newStream(s2.Encode(nil, []byte("{}\n"))))
@@ -232,7 +232,7 @@ func FuzzReadSet(f *testing.F) {
 	})
 }
 
-// FuzzReadRecords is FuzzReadSet with correct checksums, which a fuzzer can't guess.
+// FuzzReadRecords is FuzzReadState with correct checksums, which a fuzzer can't guess.
 func FuzzReadRecords(f *testing.F) {
 	stream := encode(f, newState(f, 3))
 	size := binary.BigEndian.Uint32(stream[len(testMagic):])

@@ -76,8 +76,8 @@ func (in *callQuery) loadRevisions(clusters ...intent.Path) {
 	}
 }
 
-// setAt returns the State of a revision.
-func (in *callQuery) setAt(revision intent.Revision) *state.State {
+// stateAt returns the State of a revision.
+func (in *callQuery) stateAt(revision intent.Revision) *state.State {
 	revision = min(revision, in.State.Revision())
 	if in.states[revision] == nil {
 		in.states[revision], _ = in.State.AsOf(revision)
@@ -96,7 +96,7 @@ func (in *callQuery) confirmationOf(cluster intent.Path) response.Confirmation {
 	if !c.IsCurrent {
 		c.Message = in.ExplainUnknown(cluster, c.Revision)
 	}
-	if c.Message == "" && in.setAt(c.Revision).ForCluster(cluster).Get(cluster) == nil { // an installer may name any revision
+	if c.Message == "" && in.stateAt(c.Revision).ForCluster(cluster).Get(cluster) == nil { // an installer may name any revision
 		c.Revision, c.IsCurrent, c.Message = 0, false, in.ExplainUnknown(cluster, 0)
 	}
 	in.confirmations[cluster] = c
@@ -106,7 +106,7 @@ func (in *callQuery) confirmationOf(cluster intent.Path) response.Confirmation {
 // confirmedState returns the intents that a cluster has confirmed. If these are unknown, it returns the latest.
 func (in *callQuery) confirmedState(cluster intent.Path) *state.State {
 	if c := in.confirmationOf(cluster); c.Message == "" {
-		return in.setAt(c.Revision).ForCluster(cluster)
+		return in.stateAt(c.Revision).ForCluster(cluster)
 	}
 	return in.latest
 }
@@ -143,7 +143,7 @@ func (in *callQuery) divideByConfirmed(clusters []intent.Path) (kinds [][]intent
 			continue
 		}
 		if revisions[k.revision] = true; k.revision > 0 {
-			k.state = in.setAt(k.revision).ForCluster(cluster)
+			k.state = in.stateAt(k.revision).ForCluster(cluster)
 		}
 		if members[k] == nil {
 			order = append(order, k)

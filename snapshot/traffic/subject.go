@@ -146,7 +146,7 @@ func (in *callQuery) lastStateWith(p intent.Path) *state.State {
 		return in.graphBuilderOf(in.latest).state
 	}
 	if e := in.State.LastDeletion(p); e != nil && in.State.Get(p) == nil {
-		return in.graphBuilderOf(in.setAt(e.Revision - 1)).state
+		return in.graphBuilderOf(in.stateAt(e.Revision - 1)).state
 	}
 	return in.State
 }
