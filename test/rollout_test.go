@@ -183,7 +183,9 @@ func TestRolloutAmongOthers(t *testing.T) {
 	slow := f.rollOutServices(t, strategy+`,"soak":"1h"`, 80, "reviews")
 	f.node.WaitForRollout(t, slow, "Soaking", "wave 1")
 
-	status, answer, err := f.node.Send(http.MethodDelete, shopIntents+"?cascade=true&rollout="+url.QueryEscape("{"+byRing+"}"), "")
+	// This write can't replace the rollout, because it doesn't describe the rollout's client.
+	const otherPort = `{"metadata":{"name":"reviews"},"spec":{"app":"catalog","appLabel":"app=reviews","serviceName":"reviews","port":81,"protocol":"HTTP"}}`
+	status, answer, err := f.node.Send(http.MethodPut, shopIntents+"/inbound-intents/reviews?rollout="+url.QueryEscape("{"+byRing+"}"), otherPort)
 	if status != http.StatusConflict || !strings.Contains(string(answer), "rollout "+path.Base(slow)) {
 		t.Errorf("a rollout that touches the first: %d %s %v", status, answer, err)
 	}
