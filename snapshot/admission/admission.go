@@ -88,7 +88,7 @@ func validateDataPlane(d *diff.Diff, unit, cluster *intent.Object, isWritten boo
 		return nil
 	}
 	if was, record, ok := oldVersions(d, unit, cluster); ok && plan.ValidateAmbient(d.Old, was, record) != nil {
-		return nil
+		return nil //nolint:nilerr // The write did not cause the error.
 	}
 	return err
 }
