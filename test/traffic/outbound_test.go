@@ -111,8 +111,8 @@ func externalServiceDocs(externals ...string) string {
 	return documents
 }
 
-// TestExternalService calls hosts outside the mesh with each field of an outbound intent.
-func TestExternalService(t *testing.T) {
+// TestOutbound calls hosts outside the mesh with each field of an outbound intent.
+func TestOutbound(t *testing.T) {
 	t.Parallel()
 	m := mesh.Shared(t)
 	a := m.Cluster(t, "a")
