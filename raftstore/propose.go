@@ -70,7 +70,6 @@ const chunkBytes = MaxEntryBytes / 4
 
 // submitInChunks is like submit for an entry of any size. Nothing changes before the last chunk.
 func (s *Store) submitInChunks(ctx context.Context, entry []byte, traceParent string) (state.Result, error) {
-	ctx = context.WithoutCancel(ctx) // abandoned chunks would occupy the memory of all members
 	chunk := state.Chunk{ID: newID()}
 	for ; len(entry) > chunkBytes; chunk.Number++ {
 		chunk.Data, entry = entry[:chunkBytes], entry[chunkBytes:]
