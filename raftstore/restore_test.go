@@ -37,12 +37,12 @@ func TestRestoreInChunks(t *testing.T) {
 	before := records(t, s.State().ForBackup())[1:] // the header tells the time
 
 	ctx, cancel := context.WithCancel(t.Context())
-	broken := make(chan error, 1)
+	broken, changed := make(chan error, 1), s.Changed()
 	go func() {
 		_, err := rules.Commit(ctx, s, restoreOf(backup))
 		broken <- err
 	}()
-	<-s.Changed() // by the first chunk
+	<-changed // by the first chunk
 	cancel()
 	if err := <-broken; !errors.Is(err, intent.ErrUnavailable) {
 		t.Errorf("a restore that was given up: error %v, want one that says that nothing changed", err)

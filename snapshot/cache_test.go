@@ -411,12 +411,12 @@ func deleteAll(t *testing.T, d *fleettest.FleetBuilder, roll fleettest.Dice) {
 	empty := d.Store.State()
 	records := 0
 	for r := range empty.Records() { // the header, objects and addresses
-		if r.HistoryEntry == nil {
+		if r.HistoryEntry == nil && r.Writes == nil { // both have a fixed limit
 			records++
 		}
 	}
 	if want := 1 + full.Len(intent.KindCluster); records != want {
-		t.Errorf("the empty store has %d records apart from its history, want %d: its header, and a tombstone for each cluster", records, want)
+		t.Errorf("the empty store has %d records apart from its history and write sets, want %d: its header, and a tombstone for each cluster", records, want)
 	}
 	for o := range full.List(intent.KindService, "") {
 		if vip := empty.VIP(full.Host(o)); vip != (intent.VIP{}) {
