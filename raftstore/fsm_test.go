@@ -111,7 +111,7 @@ func TestUnknownEntryFailsNode(t *testing.T) {
 	c := testConfig(t.TempDir())
 	s := mustBeReady(t, c)
 	mustPropose(t, s, cluster("a"))
-	_, err := s.submit(t.Context(), []byte{99})
+	_, err := s.submit(t.Context(), []byte{99}, proposeTimeout)
 	if !errors.Is(err, intent.ErrUnknownOutcome) {
 		t.Errorf("the proposer is told %v, want intent.ErrUnknownOutcome: a newer release will apply it", err)
 	}

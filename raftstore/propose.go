@@ -62,7 +62,7 @@ func (s *Store) propose(ctx context.Context, o *state.Outcome) (state.Result, er
 	if len(entry) > MaxEntryBytes {
 		return s.submitInChunks(ctx, entry, o.TraceParent)
 	}
-	return s.submit(ctx, entry)
+	return s.submit(ctx, entry, proposeTimeout)
 }
 
 // chunkBytes is small, so that other writes pass between the chunks of a large outcome.
@@ -87,8 +87,15 @@ func (s *Store) submitOutcome(ctx context.Context, o *state.Outcome) (state.Resu
 	if err != nil {
 		return state.Result{}, err
 	}
-	return s.submit(ctx, entry)
+	timeout := proposeTimeout
+	if o.Chunk != nil && o.Chunk.IsLast { // this entry applies the content of all chunks
+		timeout += time.Duration(o.Chunk.Number) * timeoutPerChunk
+	}
+	return s.submit(ctx, entry, timeout)
 }
+
+// timeoutPerChunk is the time that a slow node may need to apply the objects of one chunk.
+const timeoutPerChunk = 250 * time.Millisecond
 
 // leaderTimeout is how long a proposal waits for a leader. An election takes less.
 const leaderTimeout = 5 * time.Second
@@ -96,8 +103,8 @@ const leaderTimeout = 5 * time.Second
 // submit puts an entry into the log, whichever node leads, and waits until this node
 // has applied it. It tries again, for a while, when the entry certainly did not enter
 // the log, so that callers don't notice a change of leaders.
-func (s *Store) submit(ctx context.Context, entry []byte) (state.Result, error) {
-	ctx, cancel := context.WithTimeout(ctx, proposeTimeout) // unless ctx ends earlier
+func (s *Store) submit(ctx context.Context, entry []byte, timeout time.Duration) (state.Result, error) {
+	ctx, cancel := context.WithTimeout(ctx, timeout) // unless ctx ends earlier
 	defer cancel()
 	if err := ctx.Err(); err != nil {
 		return state.Result{}, fmt.Errorf("propose: %w: %w", intent.ErrUnavailable, err)

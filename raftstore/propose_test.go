@@ -64,7 +64,7 @@ func TestDeadlineAfterQueue(t *testing.T) {
 	}
 	held := make(chan error, 1)
 	go func() {
-		_, err := s.submit(t.Context(), []byte{99})
+		_, err := s.submit(t.Context(), []byte{99}, proposeTimeout)
 		held <- err
 	}()
 	<-reached
