@@ -2,6 +2,7 @@ package intentapi
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/base64"
 	"fmt"
 	"io"
@@ -12,8 +13,8 @@ import (
 	"filippo.io/age"
 	"k8s.io/apimachinery/pkg/labels"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/internal/manifest"
@@ -96,47 +97,57 @@ func (q *exportQuery) includes(st *state.State, o *intent.Object) bool {
 	return false
 }
 
-// writeExport writes a [response.Export] document by document, parents before their children.
+// writeExport writes a [response.DocumentList]. It keeps only one group in memory at a time.
 func (r *request) writeExport(w io.Writer, q exportQuery) error {
-	head, err := manifest.EncodeJSON(r.State.Settings().HostSuffix)
-	if err != nil {
-		return err
+	warnings := []string{}
+	if suffix := r.State.Settings().HostSuffix; suffix != intent.DefaultSettings().HostSuffix {
+		warnings = append(warnings, "the global names of services end with ."+suffix+" only on a server with --host-suffix "+suffix)
 	}
-	fmt.Fprintf(w, `{"hostSuffix":%s,"documents":[`, bytes.TrimSpace(head))
-	separator, withoutKey := "\n", []intent.Path{}
+	var batch []document.Object
+	separator := ""
+	flush := func() error {
+		docs, err := document.Encode(batch)
+		for i := 0; i < len(docs) && err == nil; i++ {
+			var text []byte
+			text, err = manifest.EncodeJSON(docs[i])
+			fmt.Fprintf(w, "%s%s", separator, text)
+			separator = ","
+		}
+		batch = nil
+		return cmp.Or(err, r.Context.Err())
+	}
+
+	fmt.Fprintln(w, `{"kind":"List","items":[`)
 	for o := range q.candidates(r.State) {
+		if o.Path.Parent() == "" {
+			if err := flush(); err != nil {
+				return err
+			}
+		}
 		if !q.includes(r.State, o) || !r.canExport(o.Path) {
 			continue
 		}
 		shown := codec.RedactKeys(o)
-		if codec.HasPrivateKey(o) {
-			if q.recipients != nil {
-				if shown, err = codec.SealKeys(o, func(key string) (string, error) { return seal(key, q.recipients) }); err != nil {
-					return err
-				}
-			} else if o.Kind() == intent.KindAgentCA {
-				continue // another store makes one of its own, and would refuse this one
-			} else {
-				withoutKey = append(withoutKey, o.Path)
+		switch {
+		case !codec.HasPrivateKey(o):
+		case q.recipients != nil:
+			var err error
+			if shown, err = codec.SealKeys(o, func(key string) (string, error) { return seal(key, q.recipients) }); err != nil {
+				return err
 			}
+		case o.Kind() == intent.KindAgentCA:
+			continue // another store creates its own CA, and would reject this one
+		default:
+			warnings = append(warnings, document.Name(o.Path)+": the document lacks its private key: only an object that has the key takes it. --seal-to exports the key")
 		}
-		d := (&response.Object{Metadata: o.Metadata, Spec: shown.Spec}).Document(o.Path)
-		d.State = r.State.StateOf(o)
-		text, err := manifest.EncodeJSON(d)
-		if err != nil {
-			return fmt.Errorf("export %s: %w", o.Path, err)
-		}
-		if _, err := w.Write(append([]byte(separator), bytes.TrimSpace(text)...)); err != nil {
-			return nil // the client has gone
-		}
-		separator = ",\n"
+		batch = append(batch, document.Object{Path: o.Path, Metadata: o.Metadata, Spec: shown.Spec, State: r.State.StateOf(o)})
 	}
-	tail, err := manifest.EncodeJSON(withoutKey)
-	if err != nil {
+	if err := flush(); err != nil {
 		return err
 	}
-	fmt.Fprintf(w, "\n],\"withoutKey\":%s}\n", bytes.TrimSpace(tail))
-	return nil
+	tail, err := manifest.EncodeJSON(warnings)
+	fmt.Fprintf(w, "],\"warnings\":%s}\n", bytes.TrimSpace(tail))
+	return err
 }
 
 // canExport reports whether the caller may read an object. The result of a generator has no path

@@ -13,10 +13,10 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// getHistory returns the changes of an object, the newest first. A deleted object still
+// getHistory returns the changes of a document, the newest first. A deleted object still
 // has its history. With cascade=true, the changes of the intents below an intent are among them.
 func getHistory(r *request) (*rest.Response, error) {
-	p, err := r.Path()
+	p, err := r.namedObject(http.MethodGet, response.WithDeleted)
 	if err != nil {
 		return nil, err
 	}
@@ -26,11 +26,11 @@ func getHistory(r *request) (*rest.Response, error) {
 		break
 	}
 	if !exists {
-		return nil, objectNotFound(p)
+		return nil, r.notFound(referenceTo(p), response.WithDeleted)
 	}
 	if cascade, err := r.BoolParameter("cascade"); err != nil {
 		return nil, err
-	} else if cascade && p.Group() != "" { // whoever may read an intent may read those below it
+	} else if hasEntries(p) || cascade && p.Group() != "" { // whoever may read an intent may read those below it
 		return r.listHistory(r.State.HistoryWithin(p), true)
 	}
 	return r.listHistory(r.State.HistoryOf(p), true)

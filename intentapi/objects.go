@@ -105,7 +105,7 @@ func (r *request) writeObject(method intent.Method, p intent.Path, isCollection 
 
 func (r *request) writeBody(method intent.Method, p intent.Path, isCollection bool, body any) (*rest.Response, error) {
 	if !isCollection {
-		codec.RestoreKey(r.State, p, body)
+		codec.RestoreKey(r.State.Get(p), body)
 		if u, err := newGroupUpdate(r.decoder, method, string(p), body); u != nil || err != nil {
 			return r.writeGroupPart(u, body, err)
 		}

@@ -58,19 +58,20 @@ func (r *request) noteRunningRollouts(st *state.State, ops []intent.Op, done *co
 	}
 }
 
-// compareWithRollouts makes a preview compare the objects that a write takes out of rollouts with
-// their content there. Else a write that reverts a rollout would seem to change no object.
-func (r *request) compareWithRollouts(preview *response.Preview, d *diff.Diff, ops []intent.Op) {
+// changesWithRollouts returns the changes of a write. It compares the objects that the write takes out of rollouts with
+// their content there. Otherwise a write that reverts a rollout would seem to change no object.
+func changesWithRollouts(d *diff.Diff, ops []intent.Op) []state.Change {
+	changes := slices.Clone(d.Changes)
 	for _, o := range rules.Overlaps(d.Old, ops) {
-		staged := d.Old.WithRollout(o.Rollout)
 		var paths []intent.Path
 		for _, i := range slices.Concat(o.Overriding, o.Withdrawing) {
 			paths = append(paths, ops[i].Path)
 		}
-		for _, c := range staged.ChangesTo(d.New, paths) {
-			if r.canExport(c.Path) && !slices.ContainsFunc(preview.Objects, func(known response.ObjectChange) bool { return known.Path == c.Path }) {
-				preview.Objects = append(preview.Objects, response.ObjectChange{Path: c.Path, Effect: c.Effect(), Before: objectBody(c.Old), After: objectBody(c.New)})
+		for _, c := range d.Old.WithRollout(o.Rollout).ChangesTo(d.New, paths) {
+			if !slices.ContainsFunc(changes, func(known state.Change) bool { return known.Path == c.Path }) {
+				changes = append(changes, c)
 			}
 		}
 	}
+	return changes
 }

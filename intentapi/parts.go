@@ -65,6 +65,9 @@ func newUpdate(decoder codec.Decoder, method intent.Method, path string, body an
 			return next, nil, err
 		}
 	default:
+		if part.Name != "" {
+			codec.DefaultName(body, part.Name)
+		}
 		app, err := decodePart[emco.AppIntent](decoder, "AppIntent", body)
 		if err != nil {
 			return nil, err

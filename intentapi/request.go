@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 )
 
@@ -44,7 +45,7 @@ func (r *request) clusterParameter() (intent.Path, error) {
 	case cluster == "":
 		return "", rest.InvalidParameter("cluster", "must be a cluster such as edge/shop-1")
 	case r.State.Get(cluster) == nil:
-		return "", objectNotFound(cluster)
+		return "", r.notFound(referenceTo(cluster), response.WithoutDeleted)
 	}
 	return cluster, nil
 }
@@ -69,7 +70,7 @@ func (r *request) labelSelector() (labels.Selector, error) {
 func (r *request) existingPath() (intent.Path, error) {
 	p, err := r.Path()
 	if err == nil && r.State.Get(p) == nil {
-		err = objectNotFound(p)
+		err = r.notFound(referenceTo(p), response.WithoutDeleted)
 	}
 	return p, err
 }

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"slices"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/api/response"
@@ -15,48 +16,67 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// rollBackObject writes an object as it was at an earlier version, like a PUT of that
-// content. It brings back a deleted object.
-func rollBackObject(r *request) (*rest.Response, error) {
-	p, err := r.Path()
+// rollBack writes a document as it was at a revision or a time. With cascade=true it restores everything in a group.
+func rollBack(r *request) (*rest.Response, error) {
+	if err := r.catchUp(); err != nil { // the revision may come from another node
+		return nil, err
+	}
+	p, err := r.namedObject(http.MethodPut, response.WithDeleted)
 	if err != nil {
 		return nil, err
+	}
+	cascade, err := r.BoolParameter("cascade")
+	if err != nil {
+		return nil, err
+	} else if cascade && p.Kind() != intent.KindGroup && !hasEntries(p) {
+		return nil, rest.InvalidParameter("cascade", "is only supported for groups")
 	}
 	body, err := r.ReadForm("Rollback")
 	if err != nil {
 		return nil, err
 	}
-	version := body["resourceVersion"].(string)
-	old, err := r.findVersion(p, version)
+	restore, err := r.findRollback(p, fmt.Sprint(body["to"]), cascade || hasEntries(p))
+	if err != nil {
+		return nil, locateViolations(err, "")
+	}
+	options, err := r.documentOptions(body)
 	if err != nil {
 		return nil, err
 	}
-	o, err := r.revalidateObject(old)
+
+	done, err := r.commitDocuments(func(st *state.State) (rules.Command, error) {
+		if err := r.checkDocumentVersion(st, p); err != nil {
+			return rules.Command{}, err
+		}
+		return restore(st)
+	}, options)
 	if err != nil {
-		return nil, describeVersion(err, version)
+		return nil, locateViolations(err, "")
 	}
-	done, err := r.commitOperation(intent.Op{Method: intent.Put, Path: p, Object: o})
-	if err != nil || !done.isStored() {
-		return done.pendingResponse(), describeVersion(err, version)
-	}
-	return objectResponse(done)
+	return done.documentResponse(), nil
 }
 
-// findVersion returns an object as it was at one of its versions. It asks for everything
-// that is committed before it gives up: the client may know a version from another
-// node.
-func (r *request) findVersion(p intent.Path, version string) (*intent.Object, error) {
-	if o := r.State.Version(p, version); o != nil {
-		return o, nil
+// findRollback returns the operations that restore an object to a moment.
+func (r *request) findRollback(p intent.Path, moment string, withChildren bool) (pipeline.Operations, error) {
+	// The history may contain a version of one object that is older than its oldest complete revision.
+	old := r.State.Version(p, moment)
+	if old == nil || withChildren {
+		earlier, err := r.stateAt("", moment, "/to")
+		if err != nil {
+			return nil, err
+		}
+		if old = earlier.Get(p); old == nil {
+			return nil, intent.Errorf(intent.NotFound, "%s did not exist at revision %s: see its history", document.Name(p), earlier.Revision())
+		}
+		if withChildren {
+			return func(st *state.State) (rules.Command, error) {
+				ops, err := restoreOperations(st, earlier, p)
+				return pipeline.Transaction(ops...), err
+			}, nil
+		}
 	}
-	if err := r.Barrier(); err != nil {
-		return nil, err
-	}
-	r.State = r.Store.State()
-	if o := r.State.Version(p, version); o != nil {
-		return o, nil
-	}
-	return nil, intent.Errorf(intent.NotFound, "version %q of the %s does not exist, or is no longer kept: see the object's history for its versions", version, p.Kind().Noun())
+	o, err := r.revalidateObject(old)
+	return pipeline.Fixed(pipeline.Transaction(intent.Op{Method: intent.Put, Path: p, Object: o})), err
 }
 
 // revalidateObject decodes a stored object like the body of a write: the rules may have
@@ -73,46 +93,6 @@ func (a *API) revalidateObject(o *intent.Object) (*intent.Object, error) {
 	return a.decoder.DecodeObject(o.Kind(), o.Path, false, body)
 }
 
-// restoreIntent writes an intent and everything below it as it was at a moment, in one transaction.
-func restoreIntent(r *request) (*rest.Response, error) {
-	top, err := r.Path()
-	if err != nil {
-		return nil, err
-	}
-	if err := r.catchUp(); err != nil { // the revision may be from another node
-		return nil, err
-	}
-	body, err := r.ReadForm("IntentRestore")
-	if err != nil {
-		return nil, err
-	}
-	earlier, err := r.stateAt("", fmt.Sprint(body["to"]), "/to")
-	if err != nil {
-		return nil, err
-	}
-	if earlier.Get(top) == nil {
-		return nil, intent.Errorf(intent.NotFound, "the %s did not exist at revision %s: see its history", top.Kind().Noun(), earlier.Revision())
-	}
-	options, err := r.updateOptions([]any{"restore", top, body})
-	if err != nil {
-		return nil, err
-	}
-	done, err := r.commit(func(st *state.State) (rules.Command, error) {
-		ops, err := restoreOperations(st, earlier, top)
-		return pipeline.Transaction(ops...), err
-	}, options)
-	if err != nil || !done.isStored() {
-		return done.pendingResponse(), locateViolations(err, "")
-	}
-	out := response.Transaction{Revision: done.Revision, Results: []response.OperationResult{}, Warnings: done.Warnings}
-	for _, c := range done.Changes {
-		if c.Path.IsWithin(top) {
-			out.Results = append(out.Results, response.OperationResult{Path: c.Path, Effect: c.Effect(), Object: objectBody(c.New)})
-		}
-	}
-	return &rest.Response{Status: http.StatusOK, Body: out, Revision: done.Revision}, nil
-}
-
 // restoreOperations returns the operations that restore an intent, if they are legal.
 func restoreOperations(st, earlier *state.State, top intent.Path) ([]intent.Op, error) {
 	for _, o := range rolloutsWithin(st, top) {
@@ -127,7 +107,7 @@ func restoreOperations(st, earlier *state.State, top intent.Path) ([]intent.Op, 
 			continue
 		}
 		if err := op.Object.Validate(); err != nil { // the rules may have changed since
-			return nil, locateViolations(err, "")
+			return nil, err
 		}
 	}
 	return ops, nil

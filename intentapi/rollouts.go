@@ -2,7 +2,6 @@ package intentapi
 
 import (
 	"cmp"
-	"encoding/json"
 	"maps"
 	"net/http"
 	"slices"
@@ -100,15 +99,14 @@ func (r *request) readStrategy() (*waves.Strategy, error) {
 	if !isGiven {
 		return nil, nil
 	}
-	value, err := manifest.DecodeJSON([]byte(text))
+	value, err := r.DecodeYAML([]byte(text))
 	if err != nil {
-		return nil, rest.InvalidParameter("rollout", `must be a strategy in JSON, such as {"waves":[{"percent":10}]}`)
+		return nil, rest.InvalidParameter("rollout", `must be a strategy in YAML or JSON, such as {"waves":[{"percent":10}]}, but it `+err.Error())
 	}
-	if violations := r.decoder.Document.Check("RolloutStrategy", value); len(violations) > 0 {
-		return nil, inMember("?rollout", problem.Malformed(violations...))
-	}
-	var s waves.Strategy
-	if err := json.Unmarshal([]byte(text), &s); err != nil {
+	s, err := decodePart[waves.Strategy](r.decoder, "RolloutStrategy", value)
+	if s == nil {
+		return nil, inMember("?rollout", err)
+	} else if err != nil {
 		return nil, rest.InvalidParameter("rollout", "has a number that is out of range")
 	}
 	var v field.Violations
@@ -119,7 +117,7 @@ func (r *request) readStrategy() (*waves.Strategy, error) {
 	if len(v.All()) > 0 {
 		return nil, inMember("?rollout", problem.New(http.StatusUnprocessableEntity, "the strategy of the rollout is invalid", v.All()...))
 	}
-	return &s, nil
+	return s, nil
 }
 
 // canReadRollout reports whether the caller may read all objects that a rollout changes.

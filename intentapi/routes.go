@@ -48,17 +48,27 @@ func routes() []route {
 		{rest.Route{Method: "GET", Template: "/v2/status"}, getFleetStatus},
 		{rest.Route{Method: "GET", Template: "/v2/analysis"}, getFleetAnalysis},
 		{rest.Route{Method: "GET", Template: "/v2/status/watch", Stream: true}, watchFleet},
-		{rest.Route{Method: "GET", Template: "/v2/projects/{project}/status"}, getIntentStatus},
 		{rest.Route{Method: "GET", Template: "/v2/caller"}, getCaller},
 		{rest.Route{Method: "GET", Template: "/v2/login", BeforeReady: true, Public: true}, getLogin},
 		{rest.Route{Method: "GET", Template: "/v2/watch", Stream: true}, watchChanges},
 		{rest.Route{Method: "GET", Template: "/v2/audit"}, getAudit},
 		{rest.Route{Method: "GET", Template: "/v2/export"}, getExport},
 		{rest.Route{Method: "GET", Template: "/v2/objects"}, searchObjects},
-		{rest.Route{Method: "GET", Template: "/v2/table"}, getTable},
+		{rest.Route{Method: "GET", Template: "/v2/table/{kind}"}, getTable},
 		{rest.Route{Method: "GET", Template: "/v2/traffic"}, getTraffic},
 		{rest.Route{Method: "GET", Template: "/v2/why"}, getExplanation},
 		{rest.Route{Method: "GET", Template: "/v2/callers"}, getCallers},
+		{rest.Route{Method: "POST", Template: "/v2/apply"}, applyDocuments},
+		{rest.Route{Method: "POST", Template: "/v2/delete"}, deleteDocuments},
+		{rest.Route{Method: "GET", Template: "/v2/documents/{kind}"}, listDocuments},
+		{rest.Route{Method: "GET", Template: "/v2/documents" + namedTemplate}, getDocument},
+		{rest.Route{Method: "PUT", Template: "/v2/documents" + namedTemplate}, putDocument},
+		{rest.Route{Method: "PATCH", Template: "/v2/documents" + namedTemplate}, patchDocument},
+		{rest.Route{Method: "DELETE", Template: "/v2/documents" + namedTemplate}, deleteDocument},
+		{rest.Route{Method: "GET", Template: "/v2/status" + namedTemplate}, getStatus},
+		{rest.Route{Method: "GET", Template: "/v2/history" + namedTemplate}, getHistory},
+		{rest.Route{Method: "POST", Template: "/v2/rollback" + namedTemplate}, rollBack},
+		{rest.Route{Method: "GET", Template: "/v2/objects" + namedTemplate}, resolveName},
 		{rest.Route{Method: "POST", Template: "/v2/transactions"}, postTransaction},
 		{rest.Route{Method: "GET", Template: "/v2/diff"}, getDiff},
 		{rest.Route{Method: "GET", Template: "/v2/rollouts"}, listRollouts},
@@ -114,9 +124,6 @@ func routes() []route {
 	for _, action := range []waves.Action{waves.Pause, waves.Resume, waves.Promote, waves.Abort} {
 		all = append(all, route{rest.Route{Method: "POST", Template: intent.KindRollout.Template() + "/" + string(action), Kind: intent.KindRollout}, controlRollout(action)})
 	}
-	for _, k := range []intent.Kind{intent.KindGroup, intent.KindService, intent.KindClient} {
-		all = append(all, route{rest.Route{Method: "POST", Template: k.Template() + "/restore", Kind: k}, restoreIntent})
-	}
 	for _, implied := range impliedTemplates {
 		collection, item := implied[0], implied[0]+implied[1]
 		all = append(all,
@@ -136,26 +143,15 @@ func routes() []route {
 			route{rest.Route{Method: "POST", Template: collection, Kind: k, WithFile: k == intent.KindCluster}, create},
 			route{rest.Route{Method: "GET", Template: item, Kind: k}, get},
 			route{rest.Route{Method: "PUT", Template: item, Kind: k}, putObject},
-			route{rest.Route{Method: "PATCH", Template: item, Kind: k}, patchObject},
 			route{rest.Route{Method: "DELETE", Template: item, Kind: k}, remove},
-			route{rest.Route{Method: "GET", Template: item + "/history", Kind: k}, getHistory},
-			route{rest.Route{Method: "POST", Template: item + "/rollback", Kind: k}, rollBackObject},
 		)
-		switch k {
-		case intent.KindRoleBinding, intent.KindLogicalCloud: // are delivered to no cluster
-		case intent.KindProject: // has the status of its intents, above
-		case intent.KindCluster:
-			all = append(all, route{rest.Route{Method: "GET", Template: item + "/status", Kind: k}, getClusterStatus})
-		default:
-			all = append(all, route{rest.Route{Method: "GET", Template: item + "/status", Kind: k}, getIntentStatus})
-		}
 	}
 	return all
 }
 
 // ginPath returns a path template as gin writes it.
 func ginPath(template string) string {
-	return strings.NewReplacer("{", ":", "}", "").Replace(template)
+	return strings.NewReplacer("{objectName}", "*objectName", "{", ":", "}", "").Replace(template)
 }
 
 func rejectPath(r *request) (*rest.Response, error) {

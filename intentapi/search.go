@@ -74,8 +74,8 @@ func (r *request) newSearch() (s *search, err error) {
 func (s *search) nameFilter(match string) (func(intent.Path) bool, error) {
 	name := s.reference.Name
 	switch {
-	case !slices.Contains([]string{"", "exact", "prefix", "similar"}, match):
-		return nil, rest.InvalidParameter("match", "must be exact, prefix or similar")
+	case !slices.Contains([]string{"", "exact", "prefix"}, match):
+		return nil, rest.InvalidParameter("match", "must be exact or prefix")
 	case name == "":
 		return func(intent.Path) bool { return true }, nil
 	case match == "prefix":
@@ -83,21 +83,24 @@ func (s *search) nameFilter(match string) (func(intent.Path) bool, error) {
 		return func(p intent.Path) bool {
 			return strings.Contains(string(p), first) && slices.ContainsFunc(document.Spellings(p), func(spelling string) bool { return strings.HasPrefix(spelling, name) })
 		}, nil
-	case match == "similar":
-		last, isKnown := intent.Path(name).Name(), map[string]bool{}
-		isNear := func(p intent.Path) bool {
-			return !isKnown[p.Name()] && len(document.FindSimilar(last, []string{p.Name()})) > 0
-		}
-		for o := range s.candidates(isNear) { // a name that the caller may not read must not displace one that it may
-			isKnown[o.Path.Name()] = true
-		}
-		isNearest := map[string]bool{}
-		for _, similar := range document.FindSimilar(last, slices.Collect(maps.Keys(isKnown))) {
-			isNearest[similar] = true
-		}
-		return func(p intent.Path) bool { return isNearest[p.Name()] }, nil
 	}
 	return s.reference.Matches, nil
+}
+
+// similarTo returns a test for the objects whose own names differ least from the last part of name.
+func (s *search) similarTo(name string) func(intent.Path) bool {
+	last, isKnown := intent.Path(name).Name(), map[string]bool{}
+	isNear := func(p intent.Path) bool {
+		return !isKnown[p.Name()] && len(document.FindSimilar(last, []string{p.Name()})) > 0
+	}
+	for o := range s.candidates(isNear) { // a name that the caller may not read must not displace one that it may
+		isKnown[o.Path.Name()] = true
+	}
+	isNearest := map[string]bool{}
+	for _, similar := range document.FindSimilar(last, slices.Collect(maps.Keys(isKnown))) {
+		isNearest[similar] = true
+	}
+	return func(p intent.Path) bool { return isNearest[p.Name()] }
 }
 
 // candidates yields the objects that the caller may read and that match the query, each once.

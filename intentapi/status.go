@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"net/http"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -28,11 +27,30 @@ func getFleetStatus(r *request) (*rest.Response, error) {
 	return &rest.Response{Status: http.StatusOK, Body: out}, nil
 }
 
-// getClusterStatus returns the status of one cluster.
-func getClusterStatus(r *request) (*rest.Response, error) {
-	p, err := r.existingPath()
+// getStatus returns the status of the object that the URL names.
+func getStatus(r *request) (*rest.Response, error) {
+	p, err := r.namedObject(http.MethodGet, response.DeletedAsLastResort)
 	if err != nil {
 		return nil, err
+	}
+	wait, err := r.BoolParameter("wait")
+	switch kind := p.Kind(); {
+	case err != nil:
+		return nil, err
+	case kind == intent.KindRoleBinding, kind == intent.KindLogicalCloud:
+		return nil, intent.Errorf(intent.NotFound, "a %s has no status, because it is not delivered to clusters", kind.Noun())
+	case kind == intent.KindCluster && wait:
+		return nil, rest.InvalidParameter("wait", "is not supported for clusters")
+	case kind == intent.KindCluster:
+		return getClusterStatus(r, p)
+	}
+	return getIntentStatus(r, p, wait)
+}
+
+// getClusterStatus returns the status of one cluster.
+func getClusterStatus(r *request, p intent.Path) (*rest.Response, error) {
+	if r.State.Get(p) == nil {
+		return nil, r.notFound(referenceTo(p), response.WithoutDeleted)
 	}
 	out := r.Delivery.Cluster(r.Context, r.State, p, func(intents ...intent.Path) bool { return r.CanSee(p, intents...) })
 	if out.Agent != nil {
@@ -44,15 +62,7 @@ func getClusterStatus(r *request) (*rest.Response, error) {
 
 // getIntentStatus returns the delivery of an intent or a project to each cluster, or that of its
 // deletion. With wait=true it first waits until the status is final, but at most for HoldTimeout.
-func getIntentStatus(r *request) (*rest.Response, error) {
-	p, err := r.FillPath(strings.TrimSuffix(r.Route.Template, "/status"))
-	if err != nil {
-		return nil, err
-	}
-	wait, err := r.BoolParameter("wait")
-	if err != nil {
-		return nil, err
-	}
+func getIntentStatus(r *request, p intent.Path, wait bool) (*rest.Response, error) {
 	since := r.State.Revision()
 	status, err := r.intentStatus(p, since)
 	if err == nil && wait && !status.IsFinal() {
@@ -93,7 +103,7 @@ func (r *request) waitForDelivery(p intent.Path, since intent.Revision) (*respon
 			return nil, r.Context.Err()
 		}
 		r.State = r.Store.State()
-		if err := r.Authorize(r.State); err != nil { // the caller may have lost its role while it waited
+		if err := r.AuthorizeObject(http.MethodGet, p); err != nil { // the caller may have lost its role while it waited
 			return nil, err
 		}
 		start := time.Now()

@@ -12,23 +12,20 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// tableQuery says which rows are requested, and which parts of them.
-type tableQuery struct {
+// listQuery selects a page of the objects of one kind, from all projects.
+type listQuery struct {
 	pageQuery
-	scope                   document.Reference // without a name
-	top                     intent.Path
-	omitCells, hasDocuments bool
+	scope document.Reference // without a name
+	top   intent.Path
 }
 
-func (r *request) tableQuery() (q tableQuery, err error) {
-	q.scope = document.Reference{Kind: intent.Kind(r.Gin.DefaultQuery("kind", string(intent.KindService))), Project: r.Gin.Query("project"), Group: r.Gin.Query("group")}
-	if !slices.Contains(intent.Kinds, q.scope.Kind) {
-		return q, rest.InvalidParameter("kind", "must be a kind that users write, such as InboundIntent or Cluster")
+func (r *request) listQuery() (q listQuery, err error) {
+	if q.scope, err = r.Reference(); err != nil {
+		return q, err
 	}
 	if q.top = r.pathParameter(); q.top == "" && q.scope.Project != "" && strings.Contains(q.scope.Kind.Template(), "{project}") {
 		q.top = intent.ProjectPath(q.scope.Project) // spares the scan of other projects
@@ -42,32 +39,27 @@ func (r *request) tableQuery() (q tableQuery, err error) {
 	if q.selector, err = r.labelSelector(); err != nil {
 		return q, err
 	}
-	if q.limit, err = r.pageLimit(r.MaxPage); err != nil {
-		return q, err
-	}
-	if q.omitCells, err = r.BoolParameter("omitCells"); err != nil {
-		return q, err
-	}
-	q.hasDocuments, err = r.BoolParameter("documents")
+	q.limit, err = r.pageLimit(r.MaxPage)
 	return q, err
 }
 
-// A page ends early when its rows reach one of these limits, so that the client gets its first rows quickly.
-const (
-	maxPageDeliveries    = 25_000 // see [delivery.States.Deliveries]
-	maxPageDocumentBytes = 500_000
-)
+// maxPageDeliveries ends a page early, so that the client gets its first rows quickly. See [delivery.States.Deliveries].
+const maxPageDeliveries = 25_000
 
 // getTable returns a page of the objects of one kind from all projects that the caller may read.
 func getTable(r *request) (*rest.Response, error) {
-	q, err := r.tableQuery()
+	omitCells, err := r.BoolParameter("omitCells")
+	if err != nil {
+		return nil, err
+	}
+	q, err := r.listQuery()
 	if err != nil {
 		return nil, err
 	}
 	table, builder := &response.Table{Columns: []response.Column{}, Rows: []response.Row{}}, &rowBuilder{request: r}
-	hasMore, documentBytes := false, 0
-	for o := range r.tableObjects(&q) {
-		hasMore = len(table.Rows) == q.limit || builder.deliveries() > maxPageDeliveries || documentBytes > maxPageDocumentBytes
+	hasMore := false
+	for o := range r.listMatching(&q) {
+		hasMore = len(table.Rows) == q.limit || builder.deliveries() > maxPageDeliveries
 		if hasMore {
 			break
 		}
@@ -75,16 +67,8 @@ func getTable(r *request) (*rest.Response, error) {
 			return nil, err
 		}
 		row := response.Row{Path: o.Path, Cells: [][]string{}}
-		if !q.omitCells {
+		if !omitCells {
 			table.Columns, row = builder.build(o)
-		}
-		if q.hasDocuments && r.State.Get(o.Path) != nil {
-			text, err := document.Marshal(document.FromStored(documentObjects(r.State, o)...))
-			if err != nil {
-				return nil, err
-			}
-			row.Document = string(text)
-			documentBytes += len(text)
 		}
 		table.Rows = append(table.Rows, row)
 	}
@@ -98,8 +82,8 @@ func getTable(r *request) (*rest.Response, error) {
 	return resp, nil
 }
 
-// tableObjects yields the objects that match a query and that the caller may read, in path order.
-func (r *request) tableObjects(q *tableQuery) iter.Seq[*intent.Object] {
+// listMatching yields the objects that match a query and that the caller may read, in path order.
+func (r *request) listMatching(q *listQuery) iter.Seq[*intent.Object] {
 	candidates := r.State.ListAfter(q.scope.Kind, q.top, q.after)
 	if q.scope.Kind == intent.KindProject {
 		candidates = slices.Values(listProjects(r.State))
@@ -137,13 +121,4 @@ func listProjects(st *state.State) []*intent.Object {
 		projects[o.Path] = o
 	}
 	return slices.SortedFunc(maps.Values(projects), func(a, b *intent.Object) int { return strings.Compare(string(a.Path), string(b.Path)) })
-}
-
-// documentObjects returns the objects of one document, without their private keys.
-func documentObjects(st *state.State, o *intent.Object) []*intent.Object {
-	objects := []*intent.Object{codec.RedactKeys(o)}
-	if o.Path.Service() != "" {
-		objects = slices.AppendSeq(objects, st.Children(o.Path))
-	}
-	return objects
 }

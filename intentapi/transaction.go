@@ -1,7 +1,7 @@
 package intentapi
 
 import (
-	"encoding/json"
+	"errors"
 	"net/http"
 	"slices"
 	"strconv"
@@ -13,9 +13,7 @@ import (
 	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/intentapi/emco"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
-	"github.com/meshwright/meshwright/intentapi/openapi"
 	"github.com/meshwright/meshwright/intentapi/pipeline"
-	"github.com/meshwright/meshwright/internal/manifest"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
 )
@@ -26,7 +24,8 @@ func postTransaction(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	t, err := newTransaction(r.decoder, body, r.State, r.CanRead)
+	codec.RestoreKeys(r.State, body, r.CanRead)
+	ops, updates, err := decodeTransaction(r.decoder, body)
 	if err != nil {
 		return nil, err
 	}
@@ -34,82 +33,39 @@ func postTransaction(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	ops := t.ops
-	options.Children = t.Children
-	options.Consent.IsImplied = !slices.ContainsFunc(ops, func(op intent.Op) bool { return op.Method != intent.Delete || op.Prune })
+	options.Consent.IsImplied = !slices.ContainsFunc(ops, func(op intent.Op) bool { return op.Method != intent.Delete })
 	if err := r.AuthorizeOps(ops); err != nil { // before a rejection can reveal the content of an object
 		return nil, err
 	}
 
-	done, err := r.commit(t.Operations, options)
-	done.Warnings = append(done.Warnings, t.Warnings...)
+	var warnings []string
+	done, err := r.commit(func(st *state.State) (command rules.Command, err error) {
+		command, warnings, err = resolveTransaction(st, ops, updates)
+		return command, err
+	}, options)
+	done.Warnings = append(done.Warnings, warnings...)
 	if err != nil || !done.isStored() {
-		return done.pendingResponse(), t.Locate(err)
+		return done.pendingResponse(), locateOperation(err, ops)
 	}
+
 	out := response.Transaction{Revision: done.Revision, Results: []response.OperationResult{}, Running: done.running, Warnings: done.Warnings}
 	for i, op := range ops {
 		out.Results = append(out.Results, response.OperationResult{Path: op.Path, Effect: done.Effects[i], Object: objectBody(done.Objects[i])})
 	}
-	if !done.Repeated { // the first answer had those of its own time
-		for i, pruned := range done.Command.Ops[len(ops):] {
-			out.Results = append(out.Results, response.OperationResult{Path: pruned.Path, Effect: done.Effects[len(ops)+i]})
-		}
-	}
 	return &rest.Response{Status: http.StatusOK, Body: out, Revision: done.Revision}, nil
 }
 
-// A Transaction is the decoded body of POST /v2/transactions.
-type Transaction struct {
-	Children pipeline.ChildLists
-	Warnings []string // from the last call of Operations
-
-	ops     []intent.Op
-	updates map[int]*update // by index in ops
+// resolveTransaction returns the command for some operations. updates contains the updates among them, by index.
+func resolveTransaction(st *state.State, ops []intent.Op, updates map[int]*update) (rules.Command, []string, error) {
+	resolved, warnings, err := resolveUpdates(st, ops, updates)
+	if err == nil && len(updates) > 0 {
+		preferRolloutContent(st, resolved, func(staged *state.State) ([]intent.Op, error) {
+			trial, _, err := resolveUpdates(staged, ops, updates)
+			return trial, err
+		})
+	}
+	return pipeline.Transaction(resolved...), warnings, err
 }
-
-// ParseTransaction decodes a JSON body as a node with the given state would for an admin.
-func ParseTransaction(data []byte, st *state.State) (*Transaction, error) {
-	doc, err := openapi.Load()
-	if err != nil {
-		return nil, err
-	}
-	body, err := rest.DecodeBody(data, manifest.DecodeJSON, rest.DefaultConfig().MaxBody)
-	if err != nil {
-		return nil, err
-	}
-	return newTransaction(codec.Decoder{Document: doc}, body, st, func(intent.Path) bool { return true })
-}
-
-func newTransaction(decoder codec.Decoder, body any, st *state.State, canRead func(intent.Path) bool) (*Transaction, error) {
-	codec.RestoreKeys(st, body, canRead)
-	ops, updates, err := decodeTransaction(decoder, body)
-	if err != nil {
-		return nil, err
-	}
-	for i, op := range ops {
-		if st.Get(op.Path) != nil && op.Path.Kind() != intent.KindGeneratorResult {
-			ops[i].State = nil // it counts only for a new object, and takes the role admin
-		}
-	}
-	children, err := decodeChildLists(body, ops)
-	return &Transaction{Children: children, ops: ops, updates: updates}, err
-}
-
-// Operations implements [pipeline.Operations].
-func (t *Transaction) Operations(st *state.State) (command rules.Command, err error) {
-	command.Kind = rules.Transact
-	if command.Ops, t.Warnings, err = resolveUpdates(st, t.ops, t.updates); err != nil || len(t.updates) == 0 {
-		return command, err
-	}
-	preferRolloutContent(st, command.Ops, func(staged *state.State) ([]intent.Op, error) {
-		trial, _, err := resolveUpdates(staged, t.ops, t.updates)
-		return trial, err
-	})
-	return command, nil
-}
-
-// Locate makes an error of the pipeline name the rejected operation.
-func (t *Transaction) Locate(err error) error { return locateOperation(err, t.ops) }
 
 // decodeTransaction reads all operations. Those that are updates have no object yet. The error has everything that is wrong with
 // the form of their bodies, or else everything that is wrong with the values.
@@ -165,7 +121,6 @@ func decodeOperation(decoder codec.Decoder, item map[string]any) (intent.Op, *up
 	op := intent.Op{Method: intent.Method(item["method"].(string))}
 	ifNoneMatch, _ := item["ifNoneMatch"].(string)
 	op.Cascade, _ = item["cascade"].(bool)
-	op.Prune, _ = item["prune"].(bool)
 	var err error
 	if ifMatch, ok := item["ifMatch"].(string); ok {
 		if op.IfMatch, err = parseIfMatch(ifMatch); err != nil {
@@ -191,9 +146,7 @@ func decodeOperation(decoder codec.Decoder, item map[string]any) (intent.Op, *up
 			path, isCollection = intent.Path(in.Collection()), true
 		}
 	}
-	state, hasState := item["state"]
-	isExported := hasState && kind == intent.KindGeneratorResult
-	if err == nil && kind != intent.KindAgentCA && !isExported && !slices.Contains(intent.Kinds, kind) {
+	if err == nil && kind != intent.KindAgentCA && !slices.Contains(intent.Kinds, kind) {
 		err = intent.Errorf(intent.Malformed, "%s is written by the server only", path)
 	}
 	if err != nil {
@@ -205,9 +158,6 @@ func decodeOperation(decoder codec.Decoder, item map[string]any) (intent.Op, *up
 	case intent.Delete:
 		if ok {
 			return op, nil, problem.Malformed(field.Violation{Field: "/body", Message: "must be absent for a DELETE"})
-		}
-		if hasState {
-			return op, nil, problem.Malformed(field.Violation{Field: "/state", Message: "must be absent for a DELETE"})
 		}
 		return op, nil, nil
 	case intent.Create, intent.Put:
@@ -224,26 +174,7 @@ func decodeOperation(decoder codec.Decoder, item map[string]any) (intent.Op, *up
 	if err != nil {
 		return op, nil, inMember("/body", err)
 	}
-	if hasState {
-		op.State, err = decodeState(op.Path, state)
-	}
-	return op, nil, err
-}
-
-// decodeState reads the state of an object, which the schema allows.
-func decodeState(p intent.Path, value any) (*intent.ObjectState, error) {
-	text, err := json.Marshal(value)
-	if err != nil {
-		return nil, err
-	}
-	state := &intent.ObjectState{}
-	if err := json.Unmarshal(text, state); err != nil {
-		return nil, problem.Malformed(field.Violation{Field: "/state", Message: "has a time or an address that can't be read"})
-	}
-	if err := state.Validate(p); err != nil {
-		return nil, inMember("/state", err)
-	}
-	return state, nil
+	return op, nil, nil
 }
 
 // transactionView is a State with the earlier operations of a transaction applied, for the updates in it.
@@ -280,8 +211,11 @@ func resolveUpdates(st *state.State, ops []intent.Op, updates map[int]*update) (
 		op := &resolved[i]
 		if u := updates[i]; u != nil {
 			next, more, err := u.next(view.get(op.Path), view)
+			if rejection, ok := errors.AsType[*intent.Error](err); ok {
+				rejection.Op, rejection.Path = i, op.Path
+			}
 			if err != nil {
-				return nil, nil, locateUpdate(err, i, *op)
+				return nil, nil, err
 			}
 			op.Object, warnings = next, append(warnings, more...)
 		}

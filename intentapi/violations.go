@@ -2,9 +2,7 @@ package intentapi
 
 import (
 	"errors"
-	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
@@ -73,21 +71,6 @@ func locateOperation(err error, ops []intent.Op) error {
 	return &located
 }
 
-// locateUpdate makes the fields of an update's rejection point into the transaction.
-func locateUpdate(err error, i int, op intent.Op) error {
-	p := *problem.From(err)
-	at := "/operations/" + strconv.Itoa(i)
-	p.Detail = "operation " + strconv.Itoa(i) + ", of " + string(op.Path) + ": " + p.Detail
-	p.Errors = slices.Clone(p.Errors)
-	for j := range p.Errors {
-		p.Errors[j].Field = at + "/body" + p.Errors[j].Field
-	}
-	if len(p.Errors) == 0 {
-		p.Errors = []field.Violation{{Field: at + "/path", Message: problem.From(err).Detail}}
-	}
-	return &p
-}
-
 // inMember returns an error about a member of an operation.
 func inMember(name string, err error) error {
 	p := *problem.From(err)
@@ -95,20 +78,4 @@ func inMember(name string, err error) error {
 		p.Errors[i].Field = name + v.Field
 	}
 	return &p
-}
-
-// describeVersion moves the violations of old content to the only field that the body of
-// a rollback has. Their messages name the fields of the content.
-func describeVersion(err error, version string) error {
-	var rejection *intent.Error
-	if !errors.As(err, &rejection) || len(rejection.Violations) == 0 {
-		return err
-	}
-	located := *rejection
-	located.Detail = "version " + version + " can't be written again: " + rejection.Detail
-	located.Violations = nil
-	for _, v := range rejection.Violations {
-		located.Violations = append(located.Violations, field.Violation{Field: "/resourceVersion", Message: strings.TrimPrefix(v.Field+": ", ": ") + v.Message})
-	}
-	return &located
 }

@@ -19,6 +19,24 @@ import (
 
 // watchChanges streams every change after a revision as server-sent events.
 func watchChanges(r *request) (*rest.Response, error) {
+	return r.watch(func(transactions []state.Transaction) eventSeq {
+		return func(yield func([]byte, error) bool) {
+			for _, t := range transactions {
+				for text, err := range r.encodeEvents(t) {
+					if !yield(text, err) {
+						return
+					}
+				}
+			}
+		}
+	})
+}
+
+// eventSeq yields the text of server-sent events.
+type eventSeq = iter.Seq2[[]byte, error]
+
+// watch streams the events that encode returns for each batch of new transactions.
+func (r *request) watch(encode func([]state.Transaction) eventSeq) (*rest.Response, error) {
 	from, err := r.watchStart()
 	if err != nil {
 		return nil, err
@@ -39,7 +57,7 @@ func watchChanges(r *request) (*rest.Response, error) {
 		release()
 		return nil, problem.New(http.StatusGone, "the changes after revision "+from.String()+" are no longer kept: list the objects again, then watch from the Meshwright-Revision of the first list")
 	}
-	return r.eventStream(release, func(send sendFunc) error { return r.streamEvents(send, from) }), nil
+	return r.eventStream(release, func(send sendFunc) error { return r.streamEvents(send, from, encode) }), nil
 }
 
 // sendFunc sends events at once. It returns false if the client has disconnected.
@@ -80,7 +98,7 @@ func (r *request) watchStart() (intent.Revision, error) {
 // streamEvents writes events until the client disconnects. It also ends the stream of a
 // client that is so far behind that the store no longer has its next events: when the
 // client reconnects, it gets a 410.
-func (r *request) streamEvents(send sendFunc, from intent.Revision) error {
+func (r *request) streamEvents(send sendFunc, from intent.Revision, encode func([]state.Transaction) eventSeq) error {
 	if !send([]byte(": watching from revision " + from.String() + "\n\n")) {
 		return nil
 	}
@@ -93,8 +111,8 @@ func (r *request) streamEvents(send sendFunc, from intent.Revision) error {
 			return nil
 		}
 		r.State = r.Store.State() // the caller's roles may have changed
-		for _, t := range transactions {
-			for text, err := range r.encodeEvents(t) {
+		if len(transactions) > 0 {
+			for text, err := range encode(transactions) {
 				if err != nil {
 					return err
 				}
@@ -102,7 +120,7 @@ func (r *request) streamEvents(send sendFunc, from intent.Revision) error {
 					return nil
 				}
 			}
-			from = t.Revision
+			from = transactions[len(transactions)-1].Revision
 		}
 		select {
 		case <-changed:
@@ -123,7 +141,7 @@ const maxEventsInMemory = 1000
 // encodeEvents yields the events of a transaction that the caller may read, many at a
 // time. Only the last event has the id: a client that loses the connection before it
 // gets the whole transaction again.
-func (r *request) encodeEvents(t state.Transaction) iter.Seq2[[]byte, error] {
+func (r *request) encodeEvents(t state.Transaction) eventSeq {
 	changes := slices.DeleteFunc(slices.Clone(t.Changes), func(c state.Change) bool {
 		return c.Path.Kind() == intent.KindGeneratorResult || !r.CanRead(c.Path)
 	})

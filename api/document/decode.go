@@ -59,6 +59,12 @@ func Decode(document map[string]any) ([]*Decoded, []field.Violation) {
 	return d.objects, nil
 }
 
+// MaxViolations is the number of violations after which the rest of the input is not checked.
+const MaxViolations = 100
+
+// maxEntries limits the clients, access points and routes of one document.
+const maxEntries = 20_000
+
 // decoder collects the results for one document.
 type decoder struct {
 	objects    []*Decoded
@@ -73,7 +79,9 @@ type draft struct {
 }
 
 func (d *decoder) refuse(pointer, format string, args ...any) {
-	d.violations = append(d.violations, field.Violation{Field: pointer, Message: fmt.Sprintf(format, args...)})
+	if len(d.violations) < MaxViolations {
+		d.violations = append(d.violations, field.Violation{Field: pointer, Message: fmt.Sprintf(format, args...)})
+	}
 }
 
 func (d *decoder) decode(document map[string]any) {
@@ -104,7 +112,7 @@ func (d *decoder) decode(document map[string]any) {
 	first := len(d.objects)
 	d.add(form, top, "/spec")
 	within := d.objects[first+1:]
-	if set, isInSet := mapOf(metadata["labels"])[SetLabel]; isInSet {
+	if set, isInSet := mapOf(metadata["labels"])[intent.SetLabel]; isInSet {
 		for _, o := range within {
 			o.joinSet(set)
 		}
@@ -127,12 +135,21 @@ func (d *Decoded) joinSet(set any) {
 	if d.Metadata["labels"] == nil {
 		d.Metadata["labels"] = map[string]any{}
 	}
-	if labels := mapOf(d.Metadata["labels"]); labels != nil && labels[SetLabel] == nil {
-		labels[SetLabel] = set
+	if labels := mapOf(d.Metadata["labels"]); labels != nil && labels[intent.SetLabel] == nil {
+		labels[intent.SetLabel] = set
 	}
 }
 
 func relativePath(top, p intent.Path) string { return string(p[len(top)+1:]) }
+
+// PathOf returns the path of the object that a document describes, or "" if its kind or metadata are invalid.
+func PathOf(document map[string]any) intent.Path {
+	form := findForm(func(f Form) bool { return f.Name == document["kind"] })
+	if form == nil {
+		return ""
+	}
+	return new(decoder).takePath(form, maps.Clone(mapOf(document["metadata"])))
+}
 
 // takePath removes the scopes from metadata and returns their path, or "" if one is wrong.
 func (d *decoder) takePath(form *Form, metadata map[string]any) intent.Path {
@@ -172,6 +189,10 @@ func (d *decoder) add(form *Form, o *Decoded, at string) {
 	for _, child := range form.Children() {
 		if entries, _ := take(o.Spec, child.List); entries != nil {
 			for i, entry := range d.list(at+"/"+child.List, entries) {
+				if len(d.objects) > maxEntries {
+					d.refuse(at+"/"+child.List, "exceeds the limit of %d entries in one document", maxEntries)
+					return
+				}
 				d.addEntry(child, o.Path, entry, at+"/"+child.List+"/"+strconv.Itoa(i))
 			}
 		}
@@ -243,7 +264,7 @@ func (d *decoder) list(at string, value any) []any {
 // checkFields refuses unknown fields.
 func (d *decoder) checkFields(at string, fields map[string]any, known []string) {
 	for _, name := range slices.Sorted(maps.Keys(fields)) {
-		if !slices.Contains(known, name) {
+		if !slices.Contains(known, name) && len(d.violations) < MaxViolations {
 			d.refuse(at+"/"+problem.EscapePointer(field.Clip(name)), "is not a known field%s", suggestField(name, known))
 		}
 	}

@@ -59,9 +59,19 @@ func Encode(objects []Object) ([]map[string]any, error) {
 	return documents, nil
 }
 
+// EncodeOne returns the document of the first object, with the other objects as its entries. Unlike [Encode], it does
+// not show that an entry belongs to another set than its document.
+func EncodeOne(objects []Object) (map[string]any, error) {
+	e := encoder{children: map[intent.Path][]*Object{}}
+	for i, o := range objects {
+		e.children[o.Path.Parent()] = append(e.children[o.Path.Parent()], &objects[i])
+	}
+	return e.encode(&objects[0])
+}
+
 func isInSameSet(a, b *Object) bool {
-	ours, isInSet := a.Metadata.Labels[SetLabel]
-	theirs, isInOther := b.Metadata.Labels[SetLabel]
+	ours, isInSet := a.Metadata.Labels[intent.SetLabel]
+	theirs, isInOther := b.Metadata.Labels[intent.SetLabel]
 	return ours == theirs && isInSet == isInOther
 }
 
@@ -141,7 +151,7 @@ func (e *encoder) encodeEntry(form *Form, o *Object) (any, error) {
 	}
 	metadata := o.Metadata
 	metadata.Labels = maps.Clone(metadata.Labels)
-	delete(metadata.Labels, SetLabel)
+	delete(metadata.Labels, intent.SetLabel)
 	if maps.Copy(entry, userMetadata(metadata)); len(entry) == 0 && form.Kind == intent.KindClient {
 		return o.Path.Name(), nil
 	}

@@ -205,7 +205,7 @@ func FuzzFleets(f *testing.F) {
 				o.Metadata.UserData1, o.Metadata.UserData2 = text, "x"
 			case 2, 3:
 				if o.Kind() != intent.KindCluster { // its labels select it
-					o.Metadata.Labels = map[string]string{document.SetLabel: []string{"a", "a", "b", ""}[roll("set", 4)]}
+					o.Metadata.Labels = map[string]string{intent.SetLabel: []string{"a", "a", "b", ""}[roll("set", 4)]}
 				}
 			}
 			ops = append(ops, intent.Op{Method: intent.Put, Path: o.Path, Object: &o})

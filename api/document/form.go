@@ -11,10 +11,6 @@ import (
 // APIVersion is the apiVersion of all documents.
 const APIVersion = "meshwright.io/v1"
 
-// SetLabel names the set to which an object belongs: those that one folder of files describes, for
-// example. The entries of a document's lists have the label of the document.
-const SetLabel = "meshwright.io/set"
-
 // Form says how the documents of one kind differ from the REST bodies of its objects.
 type Form struct {
 	Name string      // the kind of the documents
@@ -75,8 +71,6 @@ func inTrafficGroup(scopes ...Scope) []Scope {
 
 func objectName(p intent.Path, _ map[string]any) any { return p.Name() }
 
-func emptyList(intent.Path, map[string]any) any { return []any{} }
-
 var (
 	appDefault      = Default{"app", "the name", objectName}
 	appLabelDefault = Default{"appLabel", "app=APP", func(_ intent.Path, spec map[string]any) any {
@@ -116,7 +110,7 @@ var Forms = []Form{
 	},
 	{
 		Name: "Client", Kind: intent.KindClient, Scopes: inTrafficGroup(serviceScope, nameScope), List: "clients",
-		Defaults:   []Default{appDefault, appLabelDefault, {"namespaces", "[]", emptyList}, {"cidrs", "[]", emptyList}},
+		Defaults:   []Default{appDefault, appLabelDefault},
 		Shorthands: []Shorthand{{"allow", allowSchema}, {"project", clientProjectSchema}, {"group", clientGroupSchema}},
 		expand:     expandClient, shorten: shortenClient,
 	},

@@ -60,6 +60,9 @@ func expandGroup(d *draft) {
 					d.refuse(source, "%s is already in placements[%d]: an app has one placement, with all of its clusters", app, first)
 				}
 				entryOf[names[0]] = i
+				if len(d.violations) > 0 {
+					continue // don't copy any number of unknown fields for each app
+				}
 				placement := maps.Clone(fields)
 				placement["app"] = app
 				placements = append(placements, placement)

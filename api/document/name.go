@@ -37,6 +37,12 @@ func Name(p intent.Path) string {
 // QualifiedName returns the [Name] of an object as one word, such as "service/shop/prod/catalog".
 func QualifiedName(p intent.Path) string { return strings.Replace(Name(p), " ", "/", 1) }
 
+// URLPath returns the REST path of an operation on an object, such as /v2/status/services/shop/prod/catalog
+// for the operation "status".
+func URLPath(operation string, p intent.Path) string {
+	return "/v2/" + operation + "/" + NounOf(p.Kind()).Plural + "/" + FullName(p)
+}
+
 // ParseQualifiedName returns the path for a [QualifiedName] or a REST path. The object need not exist.
 func ParseQualifiedName(text string) (intent.Path, error) {
 	if word, name, _ := strings.Cut(text, "/"); word != "" {

@@ -4,12 +4,15 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
+	"fmt"
 	"maps"
 	"regexp"
 	"slices"
 	"strconv"
 
 	"go.yaml.in/yaml/v3"
+
+	"github.com/meshwright/meshwright/api/intent"
 )
 
 // Marshal returns the documents of [Encode] as a YAML stream.
@@ -17,6 +20,20 @@ func Marshal(objects []Object) ([]byte, error) {
 	documents, err := Encode(objects)
 	if err != nil {
 		return nil, err
+	}
+	return WriteYAML(documents...)
+}
+
+// MarshalNames returns a YAML stream of documents that only name objects, which is enough to delete them.
+func MarshalNames(paths []intent.Path) ([]byte, error) {
+	var documents []map[string]any
+	for _, p := range paths {
+		form, metadata := FormOf(p.Kind()), map[string]any{}
+		if form == nil {
+			return nil, fmt.Errorf("%s is written by the server only", Name(p))
+		}
+		form.addScopes(metadata, p)
+		documents = append(documents, map[string]any{"apiVersion": APIVersion, "kind": form.Name, "metadata": metadata})
 	}
 	return WriteYAML(documents...)
 }
@@ -112,4 +129,10 @@ func fitsOneLine(node *yaml.Node) bool {
 		width += len(child.Value) + len(", ")
 	}
 	return width <= maxFlowWidth
+}
+
+// File is a stream of YAML or JSON documents.
+type File struct {
+	Name string // for messages; it may be empty
+	Data []byte
 }

@@ -39,7 +39,15 @@ func (r GroupRef) Path() Path {
 		"/deployment-intent-groups/" + r.Group)
 }
 
-func (c *ClientSpec) normalize() {}
+func (c *ClientSpec) normalize() {
+	// EMCO's clients expect lists in responses, and not null.
+	if c.Namespaces == nil {
+		c.Namespaces = []string{}
+	}
+	if c.CIDRs == nil {
+		c.CIDRs = []string{}
+	}
+}
 
 func (c *ClientSpec) validate(v *field.Violations) {
 	v.In("app").Check(field.CheckName(c.App))
@@ -47,11 +55,9 @@ func (c *ClientSpec) validate(v *field.Violations) {
 	if c.ServiceName != "" {
 		v.In("serviceName").Check(field.CheckDNSLabel(c.ServiceName))
 	}
-	v.In("namespaces").Check(field.CheckRequired(c.Namespaces, "[] for none"))
 	for i, ns := range c.Namespaces {
 		v.In("namespaces").At(i).Check(field.CheckDNSLabel(ns))
 	}
-	v.In("cidrs").Check(field.CheckRequired(c.CIDRs, "[] for none"))
 	for i, s := range c.CIDRs {
 		v.In("cidrs").At(i).Check(checkCIDR(s))
 	}

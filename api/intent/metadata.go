@@ -17,3 +17,7 @@ type Metadata struct {
 	UpdatedAt       time.Time `json:"updatedAt,omitzero"`
 	QuarantinedAt   time.Time `json:"quarantinedAt,omitzero"` // of a cluster; no write of the object changes it
 }
+
+// SetLabel names the set to which an object belongs: those that one folder of files describes, for
+// example. The entries of a document's lists have the label of the document.
+const SetLabel = "meshwright.io/set"

@@ -2,7 +2,7 @@ package intent
 
 import "github.com/fxamacker/cbor/v2"
 
-// MaxOps limits the operations of one transaction.
+// MaxOps limits the operations of POST /v2/transactions, and those of one batch that the server writes itself.
 const MaxOps = 1000
 
 // Method is the HTTP method of an operation.

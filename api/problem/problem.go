@@ -25,6 +25,13 @@ type Problem struct {
 // Error returns the problem's detail.
 func (p *Problem) Error() string { return p.Detail }
 
+// DropPositions removes the files and lines from the violations. It is for documents whose text the user has not seen.
+func (p *Problem) DropPositions() {
+	for i := range p.Errors {
+		p.Errors[i].Position = field.Position{}
+	}
+}
+
 // types gives each status a name, by which programs tell problems apart.
 var types = map[int]string{
 	http.StatusBadRequest:            "malformed",

@@ -36,3 +36,13 @@ type Event struct {
 	Type     intent.Method   `json:"type"` // PUT or DELETE
 	Object   *Object         `json:"object,omitempty"`
 }
+
+// DeletedObjects says whether a name may refer to an object that was deleted.
+type DeletedObjects string
+
+// These are the values of the query parameter deleted.
+const (
+	WithoutDeleted      DeletedObjects = "exclude"
+	DeletedAsLastResort DeletedObjects = "fallback" // only if no other object has the name
+	WithDeleted         DeletedObjects = "include"  // like any other, so that the name of a deleted object never passes to a namesake
+)

@@ -11,15 +11,16 @@ import (
 
 // Preview is the result of a dry run, or the difference between two revisions.
 type Preview struct {
-	Revision intent.Revision `json:"revision"` // of the store before the change
-	Clusters []ClusterDiff   `json:"clusters"` // in the order of their first names; only those that see a change
-	Warnings []string        `json:"warnings"`
-	Objects  []ObjectChange  `json:"objects"`
-	Traffic  []CallChange    `json:"traffic"`
-	Drains   []Drain         `json:"drains,omitempty"`
-	Notes    []string        `json:"notes,omitempty"`   // effects that belong to no declared call
-	Steps    []waves.Step    `json:"steps,omitempty"`   // of a rollout
-	Running  []string        `json:"running,omitempty"` // rollouts that are delivering some of the operations already
+	Revision  intent.Revision  `json:"revision"` // of the store before the change
+	Clusters  []ClusterDiff    `json:"clusters"` // in the order of their first names; only those that see a change
+	Warnings  []string         `json:"warnings"`
+	Objects   []ObjectChange   `json:"objects"`
+	Documents []DocumentChange `json:"documents,omitempty"`
+	Traffic   []CallChange     `json:"traffic"`
+	Drains    []Drain          `json:"drains,omitempty"`
+	Notes     []string         `json:"notes,omitempty"`   // effects that belong to no declared call
+	Steps     []waves.Step     `json:"steps,omitempty"`   // of a rollout
+	Running   []string         `json:"running,omitempty"` // rollouts that are delivering some of the operations already
 
 	NeedsConfirmation []string `json:"needsConfirmation,omitempty"` // the effects for which the write is refused without confirm=true
 
@@ -34,12 +35,10 @@ func (p *Preview) IsIncomplete() bool {
 	return slices.ContainsFunc(p.Warnings, func(w string) bool { return strings.HasPrefix(w, PreviewLacks) })
 }
 
-// ObjectChange is a stored object before and after a write.
+// ObjectChange is the effect of a write on a stored object.
 type ObjectChange struct {
 	Path   intent.Path   `json:"path"`
 	Effect intent.Effect `json:"effect"`
-	Before *Object       `json:"before,omitempty"`
-	After  *Object       `json:"after,omitempty"`
 }
 
 // ClusterDiff is the effect of a change on the generated objects of one cluster, or of each in a group.

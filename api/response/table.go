@@ -17,8 +17,7 @@ type Column struct {
 
 // Row is one object in a [Table].
 type Row struct {
-	Path     intent.Path `json:"path"`
-	Cells    [][]string  `json:"cells"`              // the items of each column, such as the ports of a service
-	State    State       `json:"state,omitempty"`    // the worst one on any cluster; "" if it has none
-	Document string      `json:"document,omitempty"` // in the short form, as YAML, if it was requested
+	Path  intent.Path `json:"path"`
+	Cells [][]string  `json:"cells"`           // the items of each column, such as the ports of a service
+	State State       `json:"state,omitempty"` // the worst one on any cluster; "" if it has none
 }

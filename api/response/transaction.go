@@ -12,7 +12,8 @@ type Transaction struct {
 
 // OperationResult is the effect of one operation.
 type OperationResult struct {
+	Name   string        `json:"name,omitempty"` // the kind and the full name, for a write of documents
 	Path   intent.Path   `json:"path"`
 	Effect intent.Effect `json:"effect"`
-	Object *Object       `json:"object,omitempty"` // nil if it is deleted
+	Object *Object       `json:"object,omitempty"` // only for POST /v2/transactions, unless it is deleted
 }

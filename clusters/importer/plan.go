@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
-	"encoding/json"
 	"fmt"
 	"reflect"
 	"slices"
@@ -283,25 +282,18 @@ func (i *Item) State() *intent.ObjectState {
 	return &intent.ObjectState{CreatedAt: i.Object.GetCreationTimestamp().Time}
 }
 
-// Body returns the Istio resource for the object.
-func (c *Cluster) Body(item Item) json.RawMessage {
+// ResourceSpec returns the spec of the Istio resource for an item.
+func (c *Cluster) ResourceSpec(item Item) intent.IstioResourceSpec {
 	o := item.Object
 	annotations := o.GetAnnotations()
 	delete(annotations, lastApplied)
-	body, err := json.Marshal(map[string]any{
-		"metadata": map[string]any{"name": item.Intent.Name()},
-		"spec": intent.IstioResourceSpec{
-			Clusters: intent.ClusterSelector{Clusters: []intent.ClusterRef{{ClusterProvider: c.Path.Segment(2), Cluster: c.Path.Name()}}},
-			Resource: intent.KubernetesObject{
-				APIVersion: o.GetAPIVersion(), Kind: o.GetKind(), Spec: specOf(o),
-				Metadata: intent.KubernetesMetadata{Name: o.GetName(), Namespace: o.GetNamespace(), Labels: o.GetLabels(), Annotations: annotations},
-			},
+	return intent.IstioResourceSpec{
+		Clusters: intent.ClusterSelector{Clusters: []intent.ClusterRef{{ClusterProvider: c.Path.Segment(2), Cluster: c.Path.Name()}}},
+		Resource: intent.KubernetesObject{
+			APIVersion: o.GetAPIVersion(), Kind: o.GetKind(), Spec: specOf(o),
+			Metadata: intent.KubernetesMetadata{Name: o.GetName(), Namespace: o.GetNamespace(), Labels: o.GetLabels(), Annotations: annotations},
 		},
-	})
-	if err != nil {
-		panic("encode an object that was JSON: " + err.Error())
 	}
-	return body
 }
 
 // Name names an object in messages.

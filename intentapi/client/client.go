@@ -60,12 +60,13 @@ func (c *Client) URL() string { return c.base.String() }
 
 // Request is one HTTP request.
 type Request struct {
-	Method string
-	Path   string // REST path, from /v2
-	Query  url.Values
-	Accept string  // media type; "" for JSON
-	Body   []byte  // JSON; nil for none
-	Upload *Upload // a body that is too long for memory
+	Method  string
+	Path    string // REST path, from /v2
+	Query   url.Values
+	Accept  string  // media type; "" for JSON
+	Body    []byte  // JSON; nil for none
+	Upload  *Upload // a body of another media type
+	IfMatch string  // the ETag that a write requires, or ""
 }
 
 // isWrite reports whether the request may change something.
@@ -116,6 +117,9 @@ func (c *Client) Send(ctx context.Context, r Request) (*http.Response, error) {
 	}
 	if c.onWrite != nil && r.isWrite() {
 		c.onWrite()
+	}
+	if r.IfMatch != "" {
+		req.Header.Set("If-Match", r.IfMatch)
 	}
 	if r.Body != nil {
 		req.Header.Set("Content-Type", "application/json")

@@ -2,8 +2,8 @@
 // and other programs may too.
 //
 // The methods of [Client] take the types of package intent, and return those of package
-// response. [Transactions] groups writes, which [Client.Apply] commits and [Client.Preview]
-// shows as a dry run. [Client.Do] and [Client.Get] reach the paths that have no method.
+// response. [Client.Apply] writes documents.
+// [Client.Do] and [Client.Get] reach the paths that have no method.
 //
 // If the server refuses a request, the error is a *[Problem]. If no server answers, it is an
 // *[UnreachableError].

@@ -2,25 +2,20 @@ package client
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"net/http"
 	"net/url"
 	"strconv"
 	"strings"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 )
 
-// History returns the latest changes of an object, at most limit, the newest first.
+// History returns the latest changes of a document, at most limit, the newest first.
 func (c *Client) History(ctx context.Context, path intent.Path, limit int) ([]response.HistoryEntry, error) {
-	return getPages[response.HistoryEntry](ctx, c, string(path)+"/history", url.Values{}, limit)
-}
-
-// HistoryWithin is like [Client.History] for an intent and those below it.
-func (c *Client) HistoryWithin(ctx context.Context, path intent.Path, limit int) ([]response.HistoryEntry, error) {
-	return getPages[response.HistoryEntry](ctx, c, string(path)+"/history", url.Values{"cascade": {"true"}}, limit)
+	return getPages[response.HistoryEntry](ctx, c, document.URLPath("history", path), url.Values{}, limit)
 }
 
 // AuditOptions selects changes. The zero value selects all.
@@ -75,8 +70,8 @@ func (c *Client) getPage(ctx context.Context, path string, query url.Values, pag
 		return false, err
 	}
 	defer resp.Body.Close()
-	if err := json.NewDecoder(resp.Body).Decode(page); err != nil {
-		return false, fmt.Errorf("read the server's answer: %w", err)
+	if err := decodeExactly(resp.Body, page); err != nil {
+		return false, err
 	}
 	link, _, hasNext := strings.Cut(strings.TrimPrefix(resp.Header.Get("Link"), "<"), ">")
 	if !hasNext {

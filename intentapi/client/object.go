@@ -4,8 +4,10 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"io"
 	"net/http"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 )
@@ -26,6 +28,28 @@ func (c *Client) Exists(ctx context.Context, path intent.Path) (bool, error) {
 	return err == nil, err
 }
 
+// Document returns the document of an object, and its ETag.
+func (c *Client) Document(ctx context.Context, p intent.Path) (doc map[string]any, etag string, err error) {
+	resp, err := c.Send(ctx, Request{Method: http.MethodGet, Path: document.URLPath("documents", p)})
+	if err != nil {
+		return nil, "", err
+	}
+	defer resp.Body.Close()
+	err = decodeExactly(resp.Body, &doc)
+	return doc, resp.Header.Get("ETag"), err
+}
+
+// Documents returns the documents of the kind, the project and the group of scope that match a label selector.
+func (c *Client) Documents(ctx context.Context, scope document.Reference, selector string) (_ []map[string]any, err error) {
+	all, query := []map[string]any{}, newQuery(map[string]string{"project": scope.Project, "group": scope.Group, "labelSelector": selector})
+	for hasNext := true; hasNext && err == nil; {
+		var page response.DocumentList
+		hasNext, err = c.getPage(ctx, "/v2/documents/"+document.NounOf(scope.Kind).Plural, query, &page)
+		all = append(all, page.Items...)
+	}
+	return all, err
+}
+
 // ExportOptions selects the objects of an export. The zero value selects all.
 type ExportOptions struct {
 	Path     string // only objects at or below it
@@ -35,7 +59,7 @@ type ExportOptions struct {
 
 // Export returns objects of one revision. It may take longer than the client's timeout, as long
 // as data arrives.
-func (c *Client) Export(ctx context.Context, o ExportOptions) (export response.Export, err error) {
+func (c *Client) Export(ctx context.Context, o ExportOptions) (export response.DocumentList, err error) {
 	transfer := c.StartTransfer(ctx)
 	defer transfer.Stop()
 	query := newQuery(map[string]string{"path": o.Path, "labelSelector": o.Selector, "sealTo": o.SealTo})
@@ -44,10 +68,16 @@ func (c *Client) Export(ctx context.Context, o ExportOptions) (export response.E
 		return export, err
 	}
 	defer resp.Body.Close()
-	decoder := json.NewDecoder(transfer.Reader(resp.Body))
-	decoder.UseNumber() // the numbers in Istio resources keep their digits
-	if err := decoder.Decode(&export); err != nil {
-		return export, fmt.Errorf("read the server's answer: %w", err)
+	err = decodeExactly(transfer.Reader(resp.Body), &export)
+	return export, err
+}
+
+// decodeExactly decodes a response without rounding the numbers in documents.
+func decodeExactly(body io.Reader, answer any) error {
+	decoder := json.NewDecoder(body)
+	decoder.UseNumber()
+	if err := decoder.Decode(answer); err != nil {
+		return fmt.Errorf("read the server's answer: %w", err)
 	}
-	return export, nil
+	return nil
 }

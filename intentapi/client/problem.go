@@ -13,24 +13,6 @@ import (
 // Problem is a server's rejection, in the form of RFC 9457.
 type Problem struct {
 	problem.Problem
-
-	locate Locator
-}
-
-// Locator finds the source of a field of a request. It returns the place in
-// the user's files, "" if there is none, and the name that the field has there.
-type Locator func(field string) (place, name string)
-
-// locateNowhere is the [Locator] of a request that was made from no file.
-func locateNowhere(field string) (place, name string) { return "", field }
-
-// withPlaces makes a rejection name places in the user's files. Other errors are
-// returned as they are.
-func withPlaces(err error, locate Locator) error {
-	if p, ok := errors.AsType[*Problem](err); ok && locate != nil {
-		p.locate = locate
-	}
-	return err
 }
 
 // HasStatus reports whether an error is a server's answer with an HTTP status.
@@ -49,7 +31,7 @@ func parseProblem(status int, body []byte) *Problem {
 	if err := json.Unmarshal(body, p); err != nil || p.Title == "" && p.Detail == "" {
 		p = &Problem{Problem: problem.Problem{Detail: strings.TrimSpace(truncate(string(body)))}}
 	}
-	p.Status, p.locate = status, locateNowhere
+	p.Status = status
 	if p.Title == "" {
 		p.Title = http.StatusText(status)
 	}
@@ -75,13 +57,7 @@ func (p *Problem) Error() string {
 		fmt.Fprintf(&b, ": %s", p.Detail)
 	}
 	for _, v := range p.Errors {
-		place, name := p.locate(v.Field)
-		line := v.Message
-		for _, part := range []string{name, place} {
-			if part != "" {
-				line = part + ": " + line
-			}
-		}
+		line := v.String()
 		if !strings.HasSuffix(p.Detail, " "+line) {
 			b.WriteString("\n  " + line)
 		}

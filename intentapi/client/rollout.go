@@ -17,20 +17,6 @@ func (c *Client) Rollouts(ctx context.Context) (all []response.Rollout, err erro
 	return all, err
 }
 
-// PendingWrites returns the objects that active rollouts write, parents before their children. They
-// are not stored yet.
-func (c *Client) PendingWrites(ctx context.Context) (out []response.RolloutChange, err error) {
-	all, err := c.Rollouts(ctx)
-	for _, r := range all {
-		for _, change := range r.Changes {
-			if change.Object != nil { // a rollout that has ended has none
-				out = append(out, change)
-			}
-		}
-	}
-	return out, err
-}
-
 // Rollout returns the rollout with a name, and the states of its clusters.
 func (c *Client) Rollout(ctx context.Context, name string) (r response.Rollout, err error) {
 	err = c.Get(ctx, path.Join(rolloutsPath, name), nil, &r)

@@ -5,12 +5,13 @@ import (
 	"strconv"
 
 	"github.com/meshwright/meshwright/api/document"
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 )
 
 // SearchOptions says how [Client.Search] compares names, and where it looks.
 type SearchOptions struct {
-	Match          string // exact, prefix or similar; "" is exact
+	Match          string // exact or prefix; "" is exact
 	IncludesAbsent bool   // also objects that were deleted, or that only a rollout has
 	Limit          int
 }
@@ -23,4 +24,13 @@ func (c *Client) Search(ctx context.Context, r document.Reference, o SearchOptio
 	})
 	err = c.Get(ctx, "/v2/objects", query, &found)
 	return found, err
+}
+
+// Resolve returns the path of the one object that a reference matches. The error has the status 404 if there is no
+// such object, and 409 if there are several.
+func (c *Client) Resolve(ctx context.Context, r document.Reference, deleted response.DeletedObjects) (intent.Path, error) {
+	var found response.FoundObject
+	query := newQuery(map[string]string{"project": r.Project, "group": r.Group, "deleted": string(deleted)})
+	err := c.Get(ctx, "/v2/objects/"+document.NounOf(r.Kind).Plural+"/"+r.Name, query, &found)
+	return found.Path, err
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"net/url"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 )
@@ -16,7 +17,7 @@ func (c *Client) FleetStatus(ctx context.Context) (status response.FleetStatus, 
 
 // ClusterStatus returns the status of the cluster at a path.
 func (c *Client) ClusterStatus(ctx context.Context, cluster intent.Path) (status response.ClusterStatus, err error) {
-	err = c.Get(ctx, string(cluster)+"/status", nil, &status)
+	err = c.Get(ctx, document.URLPath("status", cluster), nil, &status)
 	return status, err
 }
 
@@ -27,6 +28,6 @@ func (c *Client) IntentStatus(ctx context.Context, p intent.Path, wait bool) (st
 	if wait {
 		query.Set("wait", "true")
 	}
-	err = c.Get(ctx, string(p)+"/status", query, &status)
+	err = c.Get(ctx, document.URLPath("status", p), query, &status)
 	return status, err
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 )
@@ -14,21 +15,17 @@ type TableOptions struct {
 	Project, Group string      // as on the command line
 	Selector       string      // only objects that match this label selector
 	OmitCells      bool
-	Documents      bool
 }
 
 // Table returns all pages of the table of a kind.
 func (c *Client) Table(ctx context.Context, kind intent.Kind, o TableOptions) (table response.Table, err error) {
-	query := newQuery(map[string]string{"kind": string(kind), "path": string(o.Path), "project": o.Project, "group": o.Group, "labelSelector": o.Selector})
+	query := newQuery(map[string]string{"path": string(o.Path), "project": o.Project, "group": o.Group, "labelSelector": o.Selector})
 	if o.OmitCells {
 		query.Set("omitCells", "true")
 	}
-	if o.Documents {
-		query.Set("documents", "true")
-	}
 	for hasNext := true; hasNext; {
 		var page response.Table
-		if hasNext, err = c.getPage(ctx, "/v2/table", query, &page); err != nil {
+		if hasNext, err = c.getPage(ctx, "/v2/table/"+document.NounOf(kind).Plural, query, &page); err != nil {
 			return table, err
 		}
 		if len(page.Rows) > 0 {

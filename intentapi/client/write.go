@@ -1,10 +1,18 @@
 package client
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
+	"maps"
+	"mime/multipart"
 	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 )
@@ -13,47 +21,89 @@ import (
 type WriteOptions struct {
 	DryRun  bool
 	Confirm string // the losses of protection or routes to accept: "true" for all, or a comma-separated list of objects
-	Rollout string // the strategy in JSON, if clusters get the change in waves
+	Rollout string // the strategy in YAML or JSON, if clusters get the change in waves
 }
 
-// WriteResult is the outcome of a write. A write of a single object has no Results.
+// WriteResult is the outcome of a write.
 type WriteResult struct {
 	response.Transaction
 	Rollout string            `json:"name"` // the name of the rollout that the write has started, if any
 	Preview *response.Preview `json:"-"`    // of a dry run; then the other fields are empty
 }
 
-// Apply commits a transaction, or starts its rollout.
-func (c *Client) Apply(ctx context.Context, t *Transaction) (WriteResult, error) {
-	return c.transact(ctx, t, false)
+// ApplyOptions are the options of [Client.Apply].
+type ApplyOptions struct {
+	WriteOptions
+	Set    string // the set that the objects join, or ""
+	Prune  bool   // delete the objects of the set that no document describes
+	Strict bool   // reject EMCO's documents that would be skipped
 }
 
-// Preview returns the effects that a transaction would have, and changes nothing.
-func (c *Client) Preview(ctx context.Context, t *Transaction) (*response.Preview, error) {
-	result, err := c.transact(ctx, t, true)
-	return result.Preview, err
+// Apply creates or replaces the objects that some files describe, in one transaction.
+func (c *Client) Apply(ctx context.Context, files []document.File, o ApplyOptions) (WriteResult, error) {
+	query := newQuery(map[string]string{"set": o.Set, "prune": strconv.FormatBool(o.Prune), "strict": strconv.FormatBool(o.Strict)})
+	return c.write(ctx, Request{Method: http.MethodPost, Path: "/v2/apply", Query: query, Upload: newForm(files)}, o.WriteOptions)
 }
 
-func (c *Client) transact(ctx context.Context, t *Transaction, dryRun bool) (WriteResult, error) {
-	result, err := c.write(ctx, Request{Method: http.MethodPost, Path: "/v2/transactions", Body: t.Body()}, WriteOptions{DryRun: dryRun, Confirm: t.Confirm, Rollout: t.Rollout})
-	return result, withPlaces(err, t.locate)
+// DeleteOptions are the options of [Client.Delete]. A deletion needs no confirmation, so Confirm must be empty.
+type DeleteOptions struct {
+	WriteOptions
+	Cascade      bool // also delete everything in the objects
+	IgnoreAbsent bool
+	Strict       bool // as in ApplyOptions
 }
 
-// Rollback writes an object again as it was at an earlier resourceVersion.
-func (c *Client) Rollback(ctx context.Context, path intent.Path, version string, o WriteOptions) (WriteResult, error) {
-	body, _ := json.Marshal(map[string]string{"resourceVersion": version}) // strings always encode
-	return c.write(ctx, Request{Method: http.MethodPost, Path: string(path) + "/rollback", Body: body}, o)
+// Delete deletes the objects that some files describe, in one transaction.
+func (c *Client) Delete(ctx context.Context, files []document.File, o DeleteOptions) (WriteResult, error) {
+	query := newQuery(map[string]string{"cascade": strconv.FormatBool(o.Cascade), "ignoreAbsent": strconv.FormatBool(o.IgnoreAbsent), "strict": strconv.FormatBool(o.Strict)})
+	return c.write(ctx, Request{Method: http.MethodPost, Path: "/v2/delete", Query: query, Upload: newForm(files)}, o.WriteOptions)
 }
 
-// RestoreIntent writes a group, an inbound intent or a client, and all objects below it as they were at a moment:
-// a revision or a time (RFC 3339).
-func (c *Client) RestoreIntent(ctx context.Context, path intent.Path, moment string, o WriteOptions) (WriteResult, error) {
+// DeleteObjects is like [Client.Delete] for the objects at some paths.
+func (c *Client) DeleteObjects(ctx context.Context, paths []intent.Path, o DeleteOptions) (WriteResult, error) {
+	if len(paths) == 0 {
+		return WriteResult{}, nil
+	}
+	text, err := document.MarshalNames(slices.Compact(slices.Sorted(slices.Values(paths))))
+	if err != nil {
+		return WriteResult{}, err
+	}
+	result, err := c.Delete(ctx, []document.File{{Data: text}}, o)
+	if p, ok := errors.AsType[*Problem](err); ok {
+		p.DropPositions()
+	}
+	return result, err
+}
+
+// Replace replaces the document of an object. It fails with status 412 unless the document still has the given ETag.
+func (c *Client) Replace(ctx context.Context, p intent.Path, text []byte, etag string, o WriteOptions) (WriteResult, error) {
+	upload := &Upload{Body: bytes.NewReader(text), Size: int64(len(text)), MediaType: "application/yaml"}
+	return c.write(ctx, Request{Method: http.MethodPut, Path: document.URLPath("documents", p), IfMatch: etag, Upload: upload}, o)
+}
+
+// Rollback writes the document of an object as it was at a revision or a time (RFC 3339). With cascade, it also
+// restores everything in a group.
+func (c *Client) Rollback(ctx context.Context, p intent.Path, moment string, cascade bool, o WriteOptions) (WriteResult, error) {
 	body, _ := json.Marshal(map[string]string{"to": moment}) // strings always encode
-	return c.write(ctx, Request{Method: http.MethodPost, Path: string(path) + "/restore", Body: body}, o)
+	query := url.Values{"cascade": {strconv.FormatBool(cascade)}}
+	return c.write(ctx, Request{Method: http.MethodPost, Path: document.URLPath("rollback", p), Query: query, Body: body}, o)
+}
+
+// newForm encodes files as multipart/form-data. Writes to a buffer can't fail.
+func newForm(files []document.File) *Upload {
+	var body bytes.Buffer
+	form := multipart.NewWriter(&body)
+	for _, f := range files {
+		part, _ := form.CreateFormFile("file", f.Name)
+		_, _ = part.Write(f.Data)
+	}
+	_ = form.Close()
+	return &Upload{Body: &body, Size: int64(body.Len()), MediaType: form.FormDataContentType()}
 }
 
 func (c *Client) write(ctx context.Context, r Request, o WriteOptions) (result WriteResult, err error) {
 	query := newQuery(map[string]string{"rollout": o.Rollout, "confirm": o.Confirm})
+	maps.Copy(query, r.Query)
 	r.Query = query
 	var answer any = &result
 	if o.DryRun {

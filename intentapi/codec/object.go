@@ -33,6 +33,9 @@ const PlaceholderName = "x"
 // *[intent.Error] with everything that is wrong with its values.
 func (d Decoder) DecodeObject(k intent.Kind, path intent.Path, isCollection bool, body any) (*intent.Object, error) {
 	dropServerFields(k, body)
+	if !isCollection {
+		DefaultName(body, path.Name())
+	}
 	names, violations := replaceAliases(k, body)
 	violations = append(violations, d.Document.Check(string(k), body)...)
 	if len(violations) > 0 {
@@ -68,6 +71,17 @@ func (d Decoder) DecodeObject(k intent.Kind, path intent.Path, isCollection bool
 		names.restoreIn(rejection.Violations)
 	}
 	return o, err
+}
+
+// DefaultName sets metadata.name in a body that omits it. A body of the wrong shape is left for the schema to reject.
+func DefaultName(body any, name string) {
+	members, ok := body.(map[string]any)
+	if ok && members["metadata"] == nil {
+		members["metadata"] = map[string]any{}
+	}
+	if metadata, ok := members["metadata"].(map[string]any); ok && metadata["name"] == nil {
+		metadata["name"] = name
+	}
 }
 
 // dropServerFields removes the fields that a Kubernetes API server has added to an object, and

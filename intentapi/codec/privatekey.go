@@ -90,17 +90,17 @@ func KeyField(kind intent.Kind) []string { return keyFields[kind] }
 // RestoreKey replaces the fingerprint in a body with the private key that the object
 // has: a client can edit an object as it read it, without having the key. Any other
 // fingerprint stays, and is refused because it is not a key.
-func RestoreKey(st *state.State, p intent.Path, body any) {
-	place := keyFields[p.Kind()]
-	if place == nil {
+func RestoreKey(stored *intent.Object, body any) {
+	key := privateKey(stored)
+	if key == "" {
 		return
 	}
+	place := keyFields[stored.Kind()]
 	members, _ := body.(map[string]any)
 	for _, name := range place[:len(place)-1] {
 		members, _ = members[name].(map[string]any)
 	}
-	name, key := place[len(place)-1], privateKey(st.Get(p))
-	if key != "" && members[name] == intent.KeyFingerprint(key) {
+	if name := place[len(place)-1]; members[name] == intent.KeyFingerprint(key) {
 		members[name] = key
 	}
 }
@@ -114,7 +114,7 @@ func RestoreKeys(st *state.State, body any, canRead func(intent.Path) bool) {
 		op, _ := item.(map[string]any)
 		text, _ := op["path"].(string)
 		if p, _, err := intent.ParsePath(text); err == nil && keyFields[p.Kind()] != nil && canRead(p) {
-			RestoreKey(st, p, op["body"])
+			RestoreKey(st.Get(p), op["body"])
 		}
 	}
 }

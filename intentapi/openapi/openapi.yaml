@@ -6,7 +6,10 @@ info:
   summary: Traffic intents for a fleet of Istio clusters.
   license: { name: Apache-2.0, identifier: Apache-2.0 }
   description: |
-    Every object is `{metadata, spec}`. A body is JSON, or one YAML document as `application/yaml`. Unknown and repeated
+    **Documents** are the main interface. `POST /v2/apply` takes the same files as `meshwright apply`, and
+    `/v2/documents/{kind}/{objectName}` reads, edits and deletes one document.
+
+    **EMCO's paths** address the same objects one at a time, as `{metadata, spec}`. A `PUT` may omit the name. A body is JSON, or one YAML document as `application/yaml`. Unknown and repeated
     fields are refused, and so are unknown query parameters. Fields that a Kubernetes API server adds to an object, such
     as `status` and `metadata.managedFields`, are ignored.
 
@@ -26,9 +29,6 @@ info:
     project without groups is empty, because the segments above a group are not objects. Each page shows the store at the
     time of its request. To hear of the changes since then, watch from the `Meshwright-Revision` of the first page.
 
-    **Patches.** A `PATCH` takes a JSON merge patch (RFC 7396), which is applied to the object as `GET` returns it.
-    Fields that the patch omits keep their values, `null` removes a field, and a list is replaced as a whole.
-
     **Private keys** are never shown. Responses, events and previews have a fingerprint instead. If a client sends the
     fingerprint back in a `PUT`, the object keeps its key.
 
@@ -45,13 +45,13 @@ info:
     **Leases.** A client that must be the only one to do something acquires a lease under `/v2/leases`, and names its token
     in the header `Meshwright-Lease` of each write.
 
-    **History.** The store keeps the last 64 MiB of changes. `history` shows those of one object,
-    and `/v2/audit` those of all objects. `rollback` writes an object as it was at an earlier version, like a `PUT` of that
-    content: today's rules apply, and the objects below it do not change.
+    **History.** The store keeps the last 64 MiB of changes. `/v2/history` shows those of one document,
+    and `/v2/audit` those of all objects.
 
     **Every response** has the headers `Meshwright-Revision`, the store revision that it shows, and `X-Request-Id`. Every
     path answers 405 to a method that it does not have, and supports `HEAD` if it supports `GET`.
 tags:
+  - { name: documents, description: 'Services, clusters and all other kinds, by kind and name.' }
   - { name: clusters, description: 'The clusters of the fleet, and their configuration.' }
   - { name: agents, description: 'Agents, which bring clusters their configuration: how they join, and how they are revoked.' }
   - { name: intents, description: 'Traffic intents.' }
@@ -155,8 +155,9 @@ components:
         changes the objects of no cluster is stored at once, as are new and deleted clusters, projects and role bindings.
         If an active rollout changes the same objects or services, a write that only reverts it or revokes access is stored at
         once. Any other write replaces that rollout, and must contain all of its objects (409).
-      content:
-        application/json: { schema: { $ref: '#/components/schemas/RolloutStrategy' } }
+        The value is a RolloutStrategy as YAML or JSON text.
+      schema: { type: string }
+      example: '{"waves":[{"percent":10}]}'
     rolloutName:
       name: rollout
       in: path
@@ -244,8 +245,8 @@ components:
     searchMatch:
       name: match
       in: query
-      description: 'How the name is compared. The default is exact. With similar, the objects are those whose own names differ least from its last part.'
-      schema: { type: string, enum: [exact, prefix, similar] }
+      description: 'How the name is compared. The default is exact.'
+      schema: { type: string, enum: [exact, prefix] }
     searchProject:
       name: project
       in: query
@@ -266,11 +267,65 @@ components:
       in: query
       description: 'How many objects the response has at most. The default is also the limit: 1,000.'
       schema: { type: integer, minimum: 1 }
-    tableKind:
+    kind:
       name: kind
-      in: query
-      description: 'The kind of the objects, such as Cluster. The default is InboundIntent, which is a service.'
+      in: path
+      required: true
+      description: 'The kind of the documents. The singular is accepted too.'
+      schema:
+        type: string
+        enum: [services, clients, accesspoints, routes, externalservices, istioresources, clusters, projects, groups, trafficgroups, logicalclouds, rolebindings, generators]
+    objectName:
+      name: objectName
+      in: path
+      required: true
+      description: >-
+        The full name of an object, such as shop/prod/catalog. Its slashes may be escaped. A shorter name, such as catalog,
+        must match exactly one of the objects that the caller may read (409), so programs should use full names.
       schema: { type: string }
+    set:
+      name: set
+      in: query
+      description: >-
+        Add the objects to this set, by giving them the label meshwright.io/set.
+      schema: { type: string }
+    prune:
+      name: prune
+      in: query
+      description: >-
+        Delete the objects of the set that no document describes.
+      schema: { type: boolean, default: false }
+    strict:
+      name: strict
+      in: query
+      description: >-
+        Reject EMCO's documents for which Meshwright has no resource, instead of skipping them with a warning.
+      schema: { type: boolean, default: false }
+    ignoreAbsent:
+      name: ignoreAbsent
+      in: query
+      description: >-
+        Skip the objects that do not exist.
+      schema: { type: boolean, default: false }
+    rollbackCascade:
+      name: cascade
+      in: query
+      description: >-
+        Also restore everything in a group.
+      schema: { type: boolean, default: false }
+    deleted:
+      name: deleted
+      in: query
+      description: >-
+        Whether the name may refer to a deleted object. With fallback it may only if no other object matches.
+      schema: { type: string, enum: [exclude, fallback, include], default: exclude }
+    watchDocuments:
+      name: watch
+      in: query
+      description: >-
+        Stream the documents that change after sinceRevision, as server-sent events. An event contains the current document,
+        so several changes may produce one event. A document that no longer matches the selector is reported as deleted.
+      schema: { type: boolean, default: false }
     tablePath:
       name: path
       in: query
@@ -280,11 +335,6 @@ components:
       name: omitCells
       in: query
       description: 'Leave out the columns, the cells and the states, which are most of the work.'
-      schema: { type: boolean }
-    documents:
-      name: documents
-      in: query
-      description: 'Give each row its document in the short form.'
       schema: { type: boolean }
     exportPath:
       name: path
@@ -657,7 +707,7 @@ components:
     Client:
       value:
         metadata: { name: web }
-        spec: { app: web, appLabel: app=web, namespaces: [], cidrs: [], serviceAccount: web }
+        spec: { app: web, appLabel: app=web, serviceAccount: web }
     AccessPoint:
       value:
         metadata: { name: read }
@@ -1408,7 +1458,7 @@ components:
         warnings: { $ref: '#/components/schemas/Warnings' }
         spec:
           type: object
-          required: [app, appLabel, namespaces, cidrs]
+          required: [app, appLabel]
           additionalProperties: false
           description: '`application` and `appName` are accepted for `app`, `servicename` for `serviceName`.'
           properties:
@@ -1947,17 +1997,6 @@ components:
               ifMatch: { type: string, description: 'Like the header If-Match.' }
               ifNoneMatch: { type: string, description: 'Like the header If-None-Match.' }
               cascade: { type: boolean, description: 'Like the query parameter of DELETE.' }
-              prune:
-                type: boolean
-                description: 'The DELETE follows from a missing document. It is left to a rollout that deletes the object, too.'
-              children:
-                type: array
-                items: { type: string }
-                description: >-
-                  Replaces all that is below an inbound intent or a client. It lists the objects that stay, by their paths from there,
-                  such as clients/frontend. Those that are neither listed nor written by another operation are deleted in the same
-                  transaction, and their results follow those of the operations.
-              state: { $ref: '#/components/schemas/ObjectState' }
     ObjectState:
       type: object
       additionalProperties: false
@@ -1975,27 +2014,31 @@ components:
           properties:
             v4: { type: string, description: 'The virtual IPv4 address.' }
             v6: { type: string, description: 'The virtual IPv6 address.' }
-    Export:
+    Document:
       type: object
-      required: [hostSuffix, documents, withoutKey]
+      required: [apiVersion, kind]
+      description: 'A document. /schema.json describes the fields of each kind.'
+      properties:
+        apiVersion: { type: string }
+        kind: { type: string }
+        metadata: { type: object }
+        spec: { type: object }
+    DocumentList:
+      type: object
+      required: [kind, items]
       additionalProperties: false
       properties:
-        hostSuffix: { type: string, description: 'The suffix of the global names that services have by default. It is a setting of the server.' }
-        documents:
-          type: array
-          items:
-            type: object
-            required: [anchor, metadata, spec, state]
-            additionalProperties: false
-            properties:
-              anchor: { type: string, description: 'The path of the object.' }
-              metadata: { $ref: '#/components/schemas/Metadata' }
-              spec: { type: object }
-              state: { $ref: '#/components/schemas/ObjectState' }
-        withoutKey:
-          type: array
-          items: { type: string }
-          description: 'The paths of the objects that have the fingerprint of a private key, and not the key.'
+        kind: { type: string, enum: [List] }
+        items: { type: array, items: { $ref: '#/components/schemas/Document' } }
+        warnings: { $ref: '#/components/schemas/Warnings' }
+    DocumentEvent:
+      type: object
+      required: [type, name]
+      additionalProperties: false
+      properties:
+        type: { type: string, enum: [PUT, DELETE] }
+        name: { type: string, description: 'The kind and the full name, such as service shop/prod/catalog.' }
+        document: { $ref: '#/components/schemas/Document' }
     GeneratorResult:
       type: object
       required: [metadata, spec]
@@ -2034,7 +2077,8 @@ components:
             properties:
               path: { type: string }
               effect: { type: string, enum: [created, replaced, unchanged, deleted] }
-              object: { type: object, description: 'The object after the operation, if it exists.' }
+              name: { type: string, description: 'For a write of documents: the kind and the full name, such as service shop/prod/catalog.' }
+              object: { type: object, description: 'For /v2/transactions: the object after the operation, if it exists.' }
         running: { $ref: '#/components/schemas/RunningRollouts' }
         warnings: { $ref: '#/components/schemas/Warnings' }
     LogLevel:
@@ -2247,7 +2291,7 @@ components:
         token: { type: integer, readOnly: true, description: 'The revision at which the lease was granted. Each grant has a greater one.' }
         grantedAt: { type: string, format: date-time, readOnly: true }
         expiresAt: { type: string, format: date-time, readOnly: true, description: 'When the lease expires, if it is not renewed.' }
-    IntentRestore:
+    Rollback:
       type: object
       required: [to]
       additionalProperties: false
@@ -2369,12 +2413,6 @@ components:
         warnings: { $ref: '#/components/schemas/Strings', description: 'The warnings of the write that has started it.' }
         running: { $ref: '#/components/schemas/RunningRollouts' }
         clusterGroups: { $ref: '#/components/schemas/ClusterGroups' }
-    Rollback:
-      type: object
-      required: [resourceVersion]
-      additionalProperties: false
-      properties:
-        resourceVersion: { type: string, description: 'The version to write again, from the history of the object.' }
     FoundObject:
       type: object
       required: [path, kind]
@@ -2410,7 +2448,6 @@ components:
               path: { type: string, description: 'The path of the object.' }
               cells: { type: array, description: 'The items of each column, such as the ports of a service.', items: { type: array, items: { type: string } } }
               state: { type: string, description: 'The state of a cluster, or the worst state of an intent on any cluster. An intent that concerns no cluster has none.' }
-              document: { type: string, description: 'The document as YAML, without private keys. A project without grants has none.' }
         silentMembers: { $ref: '#/components/schemas/SilentMembers' }
     AuditEntry:
       type: object
@@ -2458,8 +2495,17 @@ components:
             properties:
               path: { type: string }
               effect: { type: string, enum: [created, replaced, deleted] }
-              before: { type: object, description: 'The object before the write, if it exists.' }
-              after: { type: object, description: 'The object after the write, unless it deletes the object.' }
+        documents:
+          type: array
+          description: 'The documents that contain these objects, as YAML. The text is empty if the document does not exist.'
+          items:
+            type: object
+            required: [name, before, after]
+            additionalProperties: false
+            properties:
+              name: { type: string }
+              before: { type: string }
+              after: { type: string }
         traffic:
           type: array
           description: 'The effects of the write on calls. It is empty if nobody calls differently.'
@@ -3414,7 +3460,10 @@ components:
             required: [field, message]
             additionalProperties: false
             properties:
-              field: { type: string, description: 'The JSON pointer of the field in the body, or ?name for a query parameter.' }
+              field: { type: string, description: 'The JSON pointer of the field in the body, a field path such as spec.clients[0].allow in a document, or ?name for a query parameter.' }
+              file: { type: string, description: 'The name of the file in the form.' }
+              line: { type: integer, description: 'The line in the stream of documents, counted from 1.' }
+              document: { type: integer, description: 'The number of the document in its stream, counted from 1.' }
               message: { type: string }
         outcome: { const: unknown, description: The write may or may not have been carried out. }
         requestId: { type: string }

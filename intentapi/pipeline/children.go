@@ -8,34 +8,24 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// ChildLists describes all children of some objects. The write deletes the other objects below these roots.
-type ChildLists struct {
-	Roots  []intent.Path
-	Listed map[intent.Path]bool
-}
-
-// pruneChildren appends operations that delete the children which are neither listed nor written. The deletions
+// pruneChildren appends operations that delete the children of replaced objects, unless they are written too. The deletions
 // need no other role than the write of their root.
 func pruneChildren(_ context.Context, w *write) error {
-	if len(w.Children.Roots) == 0 {
+	if len(w.Replaced) == 0 {
 		return nil
 	}
 	cascades := map[intent.Path]bool{} // contains the paths of all operations
 	for _, op := range w.command.Ops {
 		cascades[op.Path] = cascades[op.Path] || op.Method == intent.Delete && op.Cascade
 	}
-	unlisted := slices.DeleteFunc(listBelow(w.state, w.Children.Roots), func(p intent.Path) bool {
+	unwritten := slices.DeleteFunc(listBelow(w.state, w.Replaced), func(p intent.Path) bool {
 		_, isWritten := cascades[p]
 		for above := p.Parent(); above != ""; above = above.Parent() {
 			isWritten = isWritten || cascades[above]
 		}
-		return isWritten || w.Children.Listed[p]
+		return isWritten
 	})
-	if len(unlisted) > intent.MaxOps {
-		return intent.Errorf(intent.Conflict, "the write would delete %d clients, access points and routing rules that it does not describe, and %d is the limit: remove them in several steps", len(unlisted), intent.MaxOps)
-	}
-
-	for _, p := range slices.Backward(unlisted) { // children first
+	for _, p := range slices.Backward(unwritten) { // children first
 		w.command.Ops = append(w.command.Ops, intent.Op{Method: intent.Delete, Path: p, Prune: true})
 	}
 	return nil

@@ -59,8 +59,14 @@ type Options struct {
 	SkipLint bool // omit the warnings about intents
 	Consent  Consent
 	Strategy *waves.Strategy // deliver the change in waves; it must be valid
-	Children ChildLists
-	Lease    *intent.Lease // the write fails unless the lease still has this token
+
+	Lease *intent.Lease // the write fails unless the lease still has this token
+
+	// Replaced lists services and clients whose children are deleted unless the write contains them.
+	Replaced []intent.Path
+	// RoleFor returns the roles that an operation needs, in addition to [Caller.Required]. It must be set if the paths
+	// of the operations depend on the state.
+	RoleFor func(intent.Op) intent.RoleRequirement
 
 	// IdempotencyKey makes a repeated write return the result of the first one. If the operations depend on the
 	// state, Digest must identify the request.
@@ -104,6 +110,13 @@ func (w *write) newCommand(operations Operations) error {
 	}
 	c.At, c.Lease = w.Now().UTC().Truncate(time.Millisecond), cmp.Or(c.Lease, w.Lease)
 	c.By, c.Authorization, c.Tenant = author.By, author.Authorization, w.caller.Tenant
+	if w.RoleFor != nil {
+		required := slices.Clone(w.caller.Required)
+		for _, op := range c.Ops {
+			required = append(required, w.RoleFor(op))
+		}
+		c.Authorization = w.caller.Authorization(required...)
+	}
 	c.Confined = !w.caller.HasRole(w.state, intent.EditAllProjects)
 	if !w.DryRun {
 		c.ID, c.Digest = w.IdempotencyKey, w.Digest

@@ -19,12 +19,11 @@ const maxDepth = 64 // of nested lists and objects
 // once its aliases are written out.
 var ErrTooLarge = errors.New("is too large")
 
-// SplitYAML returns the documents of a YAML stream, without the empty ones. JSON
-// is a stream of one document.
+// SplitYAML returns the documents of a YAML stream, without the empty ones. It also accepts
+// a sequence of JSON values.
 func SplitYAML(data []byte) ([]*yaml.Node, error) {
-	if json.Valid(data) {
-		// YAML is a superset of JSON but for tabs, which JSON has between tokens only.
-		data = bytes.ReplaceAll(data, []byte("\t"), []byte(" "))
+	if documents, ok := splitJSON(data); ok {
+		return documents, nil
 	}
 	var documents []*yaml.Node
 	decoder := yaml.NewDecoder(bytes.NewReader(data))

@@ -88,6 +88,9 @@ func ImmediateOps(ops []intent.Op, effects []intent.Effect) (out []intent.Op) {
 	return out
 }
 
+// maxRolloutOps limits the size of a rollout, which is written to the log again at each step.
+const maxRolloutOps = 2000
+
 // startRollout stores the operations of a transaction as a rollout, except for the [ImmediateOps].
 func (tx *txn) startRollout(c Command, effects []intent.Effect, diverted map[int]intent.Effect) error {
 	if err := tx.transact(ImmediateOps(c.Ops, effects), nil, &Result{}); err != nil {
@@ -114,6 +117,9 @@ func (tx *txn) startRollout(c Command, effects []intent.Effect, diverted map[int
 	}
 	if len(r.Ops) == 0 || len(r.Progress.Steps) == 0 {
 		return intent.Errorf(intent.Conflict, "there is nothing to roll out")
+	}
+	if len(r.Ops) > maxRolloutOps {
+		return intent.Errorf(intent.Conflict, "a rollout can change at most %d objects, and this write changes %d: change fewer objects at a time, or apply them without a rollout", maxRolloutOps, len(r.Ops))
 	}
 	r.Projects = intent.ProjectsOf(intent.PathsOf(r.Ops))
 	r.KnownFailures = reportedFailures(st, r.Progress.Steps)

@@ -15,10 +15,6 @@ import (
 // transact applies the operations in order, then validates the result of all of
 // them together. diverted is the result of [divertedOps].
 func (tx *txn) transact(ops []intent.Op, diverted map[int]intent.Effect, r *Result) error {
-	// The deletions that a replacement adds have a limit of their own, because its author can't count them.
-	if len(ops) > intent.MaxOps && (len(ops) > 2*intent.MaxOps || slices.ContainsFunc(ops[intent.MaxOps:], func(op intent.Op) bool { return !op.Prune })) {
-		return intent.Errorf(intent.Malformed, "a transaction takes at most %d operations, has %d", intent.MaxOps, len(ops))
-	}
 	for i, op := range ops {
 		o, effect, err := tx.applyOrDivert(op, diverted[i])
 		if err != nil {

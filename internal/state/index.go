@@ -51,6 +51,7 @@ const (
 	ByEdge            Index = "edge"          // cluster and subject → binding of the role edge
 	ByGenerated       Index = "generated"     // name or host of a generated object → generator result
 	ByClientNamespace Index = "clientns"      // namespace and group → client of an app of the group that names the namespace
+	BySet             Index = "set"           // value of [intent.SetLabel] → any object
 	ByDataPlane       Index = "dataplane"     // "" → cluster or group that names a data plane
 	ByInstanceHost    Index = "instancehost"  // see hostOfInstance → service, external service or ServiceEntry
 	ByScopeLabel      Index = "scopelabel"    // key of a label → service with that scope
@@ -166,6 +167,9 @@ func (s *State) keysOf(o *intent.Object) []string {
 		if other := spec.MirrorTarget(o.Path); other != "" {
 			add(ByMirror, string(other))
 		}
+	}
+	if set := o.Metadata.Labels[intent.SetLabel]; set != "" {
+		add(BySet, set)
 	}
 	if hasAmbientFields(o) {
 		add(ByDataPlane, "")

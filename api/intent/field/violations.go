@@ -14,8 +14,34 @@ import (
 
 // Violation is one thing that is wrong with one field.
 type Violation struct {
-	Field   string `json:"field"` // JSON pointer into the body (RFC 6901)
+	// Field is a JSON pointer into the body (RFC 6901). For a document it is a field path, such as spec.clients[0].allow.
+	Field   string `json:"field"`
 	Message string `json:"message"`
+	Position
+}
+
+// String returns the violation as one line, such as "shop.yaml:7 (document 2): spec.port: is missing".
+func (v Violation) String() string {
+	parts := []string{v.Position.String(), v.Field, v.Message}
+	return strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), ": ")
+}
+
+// Position is a place in a stream of documents. It is zero for other input.
+type Position struct {
+	File     string `json:"file,omitempty"`
+	Line     int    `json:"line,omitempty"`     // counted from 1
+	Document int    `json:"document,omitempty"` // counted from 1 in each file
+}
+
+// String returns the parts of the position that are known.
+func (p Position) String() string {
+	switch {
+	case p.Line == 0:
+		return p.File
+	case p.File == "":
+		return fmt.Sprintf("line %d (document %d)", p.Line, p.Document)
+	}
+	return fmt.Sprintf("%s:%d (document %d)", p.File, p.Line, p.Document)
 }
 
 // Violations collects the violations of a body. Each value stands for a place

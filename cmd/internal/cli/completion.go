@@ -11,11 +11,15 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/natural"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
 // completionDirective keeps the shell from offering files, and from sorting shop-100 before shop-2.
 const completionDirective = cobra.ShellCompDirectiveNoFileComp | cobra.ShellCompDirectiveKeepOrder
+
+// maxCompletions limits the names that a shell offers.
+const maxCompletions = 200
 
 // completionTimeout bounds how long a shell waits for names.
 const completionTimeout = 2 * time.Second
@@ -98,7 +102,7 @@ func (r *Resolver) listPaths(ctx context.Context, prefix document.Reference) (pa
 		return nil
 	}
 	defer c.Close()
-	found, _ := c.Search(ctx, prefix, client.SearchOptions{Match: "prefix", IncludesAbsent: r.Deleted == WithDeleted, Limit: maxSearched}) // a shell has no place for an error
+	found, _ := c.Search(ctx, prefix, client.SearchOptions{Match: "prefix", IncludesAbsent: r.Deleted == response.WithDeleted, Limit: maxCompletions}) // a shell has no place for an error
 	for _, o := range found {
 		paths = append(paths, o.Path)
 	}

@@ -50,11 +50,8 @@ func NewConnection(env Environment) *Connection {
 	return c
 }
 
-// AddTo gives a command the connection's flags, and suggestions for a name that the server does not know.
+// AddTo gives a command the connection's flags.
 func (c *Connection) AddTo(cmd *cobra.Command) *cobra.Command {
-	if run := cmd.RunE; run != nil {
-		cmd.RunE = func(cmd *cobra.Command, args []string) error { return c.addSuggestion(cmd.Context(), run(cmd, args)) }
-	}
 	cmd.Flags().AddFlagSet(c.flags)
 	_ = cmd.RegisterFlagCompletionFunc("context", c.CompleteContext) // Commands share the flag, so only the first call succeeds.
 	return cmd

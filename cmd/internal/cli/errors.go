@@ -3,6 +3,7 @@ package cli
 import (
 	"errors"
 	"fmt"
+	"net/http"
 
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/clusters/installer"
@@ -25,7 +26,7 @@ const (
 const exitHelp = `Exit codes:
   0  The command succeeded.
   1  The server refused the request, or the work failed.
-  2  The command line or a file has a mistake. Nothing was sent.
+  2  The command line or a file is malformed. Nothing was changed.
   3  No server answered, or it can't serve the request now. Try again.
   79 analyze or doctor has found errors.
   80 why has found that the call is refused.
@@ -83,7 +84,7 @@ func ExitCode(err error) int {
 		return ExitCallRefused
 	case call != nil:
 		return ExitCallUnknown
-	case errors.As(err, new(*usageError)):
+	case errors.As(err, new(*usageError)), client.HasStatus(err, http.StatusBadRequest):
 		return ExitUsage
 	case errors.As(err, new(*FindingsError)):
 		return ExitFindings

@@ -9,7 +9,8 @@ import (
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/cmd/internal/documents"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/intentapi/documents"
 )
 
 // WithNames returns a writer for people: it writes the names of objects in the place of their REST
@@ -44,7 +45,7 @@ func AllowKind(cmd *cobra.Command, kind intent.Kind) *cobra.Command {
 
 // TakeCluster gives a command whose arguments begin with a cluster the connection's flags, and the completion of clusters.
 func TakeCluster(conn *Connection, cmd *cobra.Command) *cobra.Command {
-	cmd.ValidArgsFunction = NewResolver(conn, WithoutDeleted).CompleteNames(intent.KindCluster)
+	cmd.ValidArgsFunction = NewResolver(conn, response.WithoutDeleted).CompleteNames(intent.KindCluster)
 	return conn.AddTo(AllowKind(cmd, intent.KindCluster))
 }
 
@@ -71,5 +72,5 @@ func AddClusterFlag(cmd *cobra.Command, conn *Connection, name *string, usage st
 		return err
 	})
 	// The only error is that the flag does not exist.
-	_ = cmd.RegisterFlagCompletionFunc("cluster", NewResolver(conn, WithoutDeleted).CompleteNames(intent.KindCluster))
+	_ = cmd.RegisterFlagCompletionFunc("cluster", NewResolver(conn, response.WithoutDeleted).CompleteNames(intent.KindCluster))
 }

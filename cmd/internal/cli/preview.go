@@ -17,6 +17,7 @@ import (
 
 // PrintPreview prints the server's answer to a dry run.
 func PrintPreview(out, stderr io.Writer, f Format, p *response.Preview) error {
+	PrintRunning(stderr, p)
 	PrintWarnings(stderr, p.Warnings)
 	if f != FormatTable {
 		return PrintValue(out, f, p, nil)
@@ -41,6 +42,13 @@ func PrintPreview(out, stderr io.Writer, f Format, p *response.Preview) error {
 
 // intentsAnnotation matches the line of a patch that names an intent. Any other path in a patch belongs to the user's API.
 var intentsAnnotation = regexp.MustCompile(`meshwright\.io/intents: .*`)
+
+// PrintRunning names the rollouts that a dry run repeats.
+func PrintRunning(stderr io.Writer, p *response.Preview) {
+	for _, name := range p.Running {
+		fmt.Fprintf(stderr, "rollout %s is delivering a part of this, and goes on\n", name)
+	}
+}
 
 // PrintEffects prints the changes of calls and of the objects of each cluster.
 func PrintEffects(out io.Writer, p *response.Preview) error {

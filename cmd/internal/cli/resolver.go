@@ -3,7 +3,7 @@ package cli
 import (
 	"cmp"
 	"context"
-	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 
@@ -11,10 +11,9 @@ import (
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/natural"
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/cmd/internal/documents"
 	"github.com/meshwright/meshwright/intentapi/client"
+	"github.com/meshwright/meshwright/intentapi/documents"
 )
 
 // NamesHelp is the paragraph of a command's help that says how to name objects.
@@ -22,27 +21,17 @@ const NamesHelp = `Name an object by its kind and name, as in "service catalog",
 without a kind is that of a cluster. If several objects have the name, add --project or --group, or give the full name,
 as in "service shop/prod/catalog".`
 
-// DeletedObjects says whether a name may mean an object that was deleted.
-type DeletedObjects int
-
-// These are the choices.
-const (
-	WithoutDeleted      DeletedObjects = iota
-	DeletedAsLastResort                // only if no other object has the name
-	WithDeleted                        // like any other, so that the name of a deleted object never passes to a namesake
-)
-
 // Resolver finds the objects that arguments name. These are KIND NAME..., or any number of KIND/NAME,
 // names of clusters, and REST paths. It asks the server only about a name that is not a full name, and never guesses.
 type Resolver struct {
 	Project, Group string // the flags
-	Deleted        DeletedObjects
+	Deleted        response.DeletedObjects
 
 	conn *Connection
 }
 
 // NewResolver returns a resolver that asks the server of a connection.
-func NewResolver(conn *Connection, deleted DeletedObjects) *Resolver {
+func NewResolver(conn *Connection, deleted response.DeletedObjects) *Resolver {
 	return &Resolver{conn: conn, Deleted: deleted}
 }
 
@@ -92,28 +81,13 @@ func (r *Resolver) ResolveScope(ctx context.Context, args []string) (intent.Path
 	return "", nil
 }
 
-// CheckScope is for a command that has found nothing in a scope. It returns an *[AbsentError] if that is
+// CheckScope is for a command that has found nothing in a scope. It returns a 404 if that is
 // because no object has the scope's name.
-func (r *Resolver) CheckScope(ctx context.Context, scope intent.Path) error {
-	if _, kind, _ := intent.ParsePath(string(scope)); !slices.Contains(intent.Kinds, kind) {
-		return nil
+func (r *Resolver) CheckScope(ctx context.Context, scope intent.Path) (err error) {
+	if _, kind, _ := intent.ParsePath(string(scope)); slices.Contains(intent.Kinds, kind) {
+		_, err = r.askServer(ctx, document.Reference{Kind: kind, Name: document.FullName(scope)})
 	}
-	c, err := r.conn.Open()
-	if err != nil {
-		return err
-	}
-	defer c.Close()
-	reference := document.Reference{Kind: scope.Kind(), Name: document.FullName(scope)}
-	signs := []document.Reference{reference}
-	if scope.Kind() == intent.KindProject { // it needs no object
-		signs = append(signs, document.Reference{Kind: intent.KindGroup, Project: scope.Name()}, document.Reference{Kind: intent.KindLogicalCloud, Project: scope.Name()})
-	}
-	for _, sign := range signs {
-		if found, err := c.Search(ctx, sign, client.SearchOptions{IncludesAbsent: r.Deleted != WithoutDeleted, Limit: 1}); err != nil || len(found) > 0 {
-			return err
-		}
-	}
-	return r.newAbsentError(ctx, c, reference)
+	return err
 }
 
 // Parse returns the references that arguments have. It asks no server.
@@ -153,26 +127,7 @@ func isRESTPath(arg string) bool {
 	return hasSlash && (top == "" || top == "projects" || top == "cluster-providers" || documents.IsObject(documents.RESTPath(arg)))
 }
 
-// AbsentError says that no object has a name.
-type AbsentError struct {
-	reference  document.Reference
-	suggestion string
-}
-
-func (e *AbsentError) Error() string {
-	return fmt.Sprintf("there is no %s\n%s", e.reference, e.suggestion)
-}
-
-func (r *Resolver) newAbsentError(ctx context.Context, c *client.Client, reference document.Reference) error {
-	suggestion := suggest(ctx, c, reference.Kind, reference.Name, "", r.Deleted != WithoutDeleted)
-	return &AbsentError{reference, cmp.Or(suggestion, "`meshwright get "+document.NounOf(reference.Kind).Plural+"` lists the names.")}
-}
-
-// maxCandidates is the number of objects that an error lists for an ambiguous name. maxSearched bounds the
-// response from which they are taken.
-const maxCandidates, maxSearched = 10, 200
-
-// Find returns the path of the object that a reference means. If it searches in vain, the error is an *[AbsentError].
+// Find returns the path of the object that a reference means. If it searches in vain, the error has the status 404.
 func (r *Resolver) Find(ctx context.Context, reference document.Reference) (intent.Path, error) {
 	if p, err := reference.Path(); err != nil {
 		return "", Usagef("%w", err)
@@ -187,40 +142,18 @@ func (r *Resolver) Find(ctx context.Context, reference document.Reference) (inte
 		return "", err
 	}
 	reference.Project = cmp.Or(reference.Project, selected.Project)
+	return r.askServer(ctx, reference)
+}
+
+func (r *Resolver) askServer(ctx context.Context, reference document.Reference) (intent.Path, error) {
 	c, err := r.conn.Open()
 	if err != nil {
 		return "", err
 	}
 	defer c.Close()
-	found, err := c.Search(ctx, reference, client.SearchOptions{IncludesAbsent: true, Limit: maxSearched})
-	if err != nil {
-		return "", err
+	p, err := c.Resolve(ctx, reference, r.Deleted)
+	if client.HasStatus(err, http.StatusConflict) {
+		err = Usagef("%w", err)
 	}
-	isDeleted := func(o response.FoundObject) bool { return o.Absence == response.WasDeleted }
-	if r.Deleted == WithoutDeleted || r.Deleted == DeletedAsLastResort && len(found) > 0 && !isDeleted(found[0]) { // the deleted ones come last
-		found = slices.DeleteFunc(found, isDeleted)
-	}
-	switch len(found) {
-	case 0:
-		return "", r.newAbsentError(ctx, c, reference)
-	case 1:
-		return found[0].Path, nil
-	}
-	return "", Usagef("several objects match %s: add --project or --group, or give one of these names\n  %s", reference, strings.Join(listFound(found, maxCandidates), "\n  "))
-}
-
-// listFound returns the names of the first objects in natural order.
-func listFound(found []response.FoundObject, limit int) (names []string) {
-	for _, o := range found {
-		name := document.Name(o.Path)
-		if o.Absence == response.WasDeleted {
-			name += " (deleted)"
-		}
-		names = append(names, name)
-	}
-	slices.SortFunc(names, natural.Compare)
-	if len(names) > limit {
-		names = append(names[:limit], "others")
-	}
-	return names
+	return p, err
 }

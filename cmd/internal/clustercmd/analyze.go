@@ -10,7 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
-	"github.com/meshwright/meshwright/cmd/internal/documents"
+	"github.com/meshwright/meshwright/cmd/internal/input"
 	"github.com/meshwright/meshwright/snapshot/check/analysis"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -26,7 +26,7 @@ the cluster as well, if you can: without them, nobody can say which of their hos
 If there are errors, and not only warnings, the exit code is 79, like that of istioctl.`
 
 func newAnalyze(conn *cli.Connection) *cobra.Command {
-	var files documents.Input
+	var files input.Input
 	f := cli.FormatTable
 	cmd := &cobra.Command{
 		Use:   "analyze [CLUSTER | -f FILE]",
@@ -78,7 +78,7 @@ func analyzeClusters(cmd *cobra.Command, conn *cli.Connection, args []string) (f
 }
 
 // analyzeFiles analyzes the Kubernetes objects in files.
-func analyzeFiles(cmd *cobra.Command, files documents.Input) (response.FindingList, error) {
+func analyzeFiles(cmd *cobra.Command, files input.Input) (response.FindingList, error) {
 	manifests, err := readManifests(cmd, files)
 	if err != nil {
 		return response.FindingList{}, err

@@ -2,14 +2,12 @@ package clustercmd
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"net/http"
 	"os"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -19,7 +17,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/clusters/importer"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
-	"github.com/meshwright/meshwright/cmd/internal/documents"
+	"github.com/meshwright/meshwright/cmd/internal/input"
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
@@ -30,7 +28,7 @@ it is. Those in its API server stay too, until you hand them over.
 An object that can't be taken is listed with the reason, and stays in the cluster.`
 
 func newImport(conn *cli.Connection) *cobra.Command {
-	var files documents.Input
+	var files input.Input
 	var kubernetes kubernetesFlags
 	i := importCommand{format: cli.FormatTable}
 	cmd := &cobra.Command{
@@ -117,11 +115,7 @@ func (i *importCommand) run(ctx context.Context) error {
 			items = append(items, &i.plan[n])
 		}
 	}
-	parents, err := i.missingParents(ctx, items)
-	if err == nil {
-		err = i.store(ctx, parents, items)
-	}
-	if err != nil {
+	if err := i.store(ctx, items); err != nil {
 		return err
 	}
 	return i.print()
@@ -158,106 +152,58 @@ func (i *importCommand) propose() error {
 	return os.WriteFile(i.intents, text, 0o644)
 }
 
-// missingParents returns operations that create the groups of the items, without those that exist.
-func (i *importCommand) missingParents(ctx context.Context, items []*importer.Item) ([]client.Operation, error) {
-	var out []client.Operation
-	isKnown := map[intent.Path]bool{}
-	for _, item := range items {
-		for _, path := range []intent.Path{i.cluster.Group(), item.Intent.Parent()} {
-			if isKnown[path] {
-				continue
-			}
-			isKnown[path] = true
-			exists, err := i.client.Exists(ctx, path)
-			if err != nil {
-				return nil, err
-			}
-			if exists {
-				continue
-			}
-			spec := map[string]any{}
-			if path == i.cluster.Group() {
-				spec["namespace"] = i.cluster.RootNamespace()
-			}
-			body, err := json.Marshal(map[string]any{"metadata": map[string]any{"name": path.Name()}, "spec": spec})
-			if err != nil {
-				return nil, err
-			}
-			out = append(out, client.Operation{Method: intent.Create, Path: string(path), Body: body})
-		}
+// store stores the items, and their group if it is absent. It leaves out each item that the server rejects.
+func (i *importCommand) store(ctx context.Context, items []*importer.Item) error {
+	hasGroup, err := i.client.Exists(ctx, i.cluster.Group())
+	if err != nil {
+		return err
 	}
-	return out, nil
-}
-
-// store stores the items and the groups above them. It leaves out each item that the server refuses.
-func (i *importCommand) store(ctx context.Context, parents []client.Operation, items []*importer.Item) error {
 	for len(items) > 0 {
-		ops := slices.Clone(parents)
+		var objects []document.Object
 		for _, item := range items {
-			state, err := json.Marshal(item.State())
-			if err != nil {
-				return err
-			}
-			ops = append(ops, client.Operation{Method: intent.Put, Path: string(item.Intent), Body: i.cluster.Body(*item), State: state})
+			objects = append(objects, document.Object{Path: item.Intent, Spec: i.cluster.ResourceSpec(*item), State: item.State()})
 		}
-		t := client.Transactions(ops)[0]
-		t.Confirm = i.confirm
-		preview, err := i.client.Preview(ctx, t)
-		if refused := refusedItem(err, len(parents)); refused >= 0 {
-			var problem *client.Problem
-			errors.As(err, &problem)
-			items[refused].Decision, items[refused].Reason = importer.Refuse, describeRejection(problem)
-			items = append(items[:refused:refused], items[refused+1:]...)
-			continue
+		if !hasGroup {
+			objects = append(objects, document.Object{Path: i.cluster.Group(), Spec: intent.GroupSpec{Namespace: i.cluster.RootNamespace()}})
 		}
+		text, err := document.Marshal(objects)
 		if err != nil {
 			return err
 		}
-		rest := items[t.Len()-len(parents):]
-		if i.dryRun {
-			if len(rest) > 0 {
-				fmt.Fprintf(i.stderr, "The server has checked the first %d objects. The others need transactions of their own.\n", t.Len()-len(parents))
-			}
+
+		result, err := i.client.Apply(ctx, []document.File{{Data: text}}, client.ApplyOptions{WriteOptions: client.WriteOptions{DryRun: i.dryRun, Confirm: i.confirm}})
+		if markRejected(items, err) {
+			items = slices.DeleteFunc(items, func(item *importer.Item) bool { return item.Decision == importer.Refuse })
+			continue
+		}
+		if preview := result.Preview; preview != nil {
 			cli.PrintWarnings(i.stderr, preview.Warnings)
 			cli.PrintLosses(i.stderr, preview.NeedsConfirmation)
-			return nil
 		}
-		report := cli.ChangeReport{Out: io.Discard, Stderr: i.stderr}
-		if err := report.Apply(ctx, i.client, t); err != nil {
-			return err
-		}
-		parents, items = nil, rest
+		cli.PrintWarnings(i.stderr, result.Warnings)
+		return err
 	}
 	return nil
 }
 
-// refusedItem returns the index of the item that the server refuses, or -1. A transaction has the items
-// after their parents.
-func refusedItem(err error, parents int) int {
-	var problem *client.Problem
-	if !errors.As(err, &problem) || len(problem.Errors) == 0 {
-		return -1
+// markRejected refuses the items whose documents an error names, and reports whether there are any.
+func markRejected(items []*importer.Item, err error) bool {
+	rejection, ok := errors.AsType[*client.Problem](err)
+	if !ok || rejection.Status == http.StatusForbidden {
+		return false
 	}
-	rest, _ := strings.CutPrefix(problem.Errors[0].Field, "/operations/")
-	text, _, _ := strings.Cut(rest, "/")
-	n, err := strconv.Atoi(text)
-	if err != nil {
-		return -1
-	}
-	return n - parents
-}
-
-// describeRejection returns the violations of the first rejected operation.
-func describeRejection(p *client.Problem) string {
-	operation := func(field string) string { return strings.Join(strings.SplitN(field, "/", 4)[:3], "/") }
-	var out []string
-	for _, v := range p.Errors {
-		if operation(v.Field) == operation(p.Errors[0].Field) {
-			_, field, _ := strings.Cut(v.Field, "/body/spec/resource")
-			out = append(out, strings.TrimSpace(field+" "+v.Message))
+	reasons := map[*importer.Item][]string{}
+	for _, v := range rejection.Errors {
+		if 0 < v.Document && v.Document <= len(items) {
+			item := items[v.Document-1]
+			_, name, _ := strings.Cut(v.Field, "spec.resource.")
+			reasons[item] = append(reasons[item], strings.TrimSpace(name+" "+v.Message))
 		}
 	}
-	return strings.Join(out, "; ")
+	for item, list := range reasons {
+		item.Decision, item.Reason = importer.Refuse, strings.Join(list, "; ")
+	}
+	return len(reasons) > 0
 }
 
 // importedObject is one row of the output.

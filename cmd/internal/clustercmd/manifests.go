@@ -5,13 +5,13 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/meshwright/meshwright/cmd/internal/cli"
-	"github.com/meshwright/meshwright/cmd/internal/documents"
+	"github.com/meshwright/meshwright/cmd/internal/input"
 )
 
 // readManifests reads Kubernetes objects, and says on stderr which files are skipped.
-func readManifests(cmd *cobra.Command, in documents.Input) ([]unstructured.Unstructured, error) {
+func readManifests(cmd *cobra.Command, in input.Input) ([]unstructured.Unstructured, error) {
 	in.Stdin = cmd.InOrStdin()
-	objects, omissions, err := documents.ReadManifests(in)
+	objects, omissions, err := input.ReadManifests(in)
 	if err != nil {
 		return nil, cli.Usagef("%w", err)
 	}

@@ -24,7 +24,7 @@ intent or project, the status lists the clusters on which it is still in force.
 ` + cli.NamesHelp
 
 func newStatus(conn *cli.Connection) *cobra.Command {
-	f, resolver := cli.FormatTable, cli.NewResolver(conn, cli.DeletedAsLastResort)
+	f, resolver := cli.FormatTable, cli.NewResolver(conn, response.DeletedAsLastResort)
 	cmd := &cobra.Command{
 		Use:   "status [CLUSTER | KIND NAME]",
 		Short: "Print which clusters are connected and have their configuration",

@@ -13,7 +13,7 @@ import (
 	"github.com/meshwright/meshwright/clusters/importer"
 	"github.com/meshwright/meshwright/clusters/installer"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
-	"github.com/meshwright/meshwright/cmd/internal/documents"
+	"github.com/meshwright/meshwright/cmd/internal/input"
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
@@ -34,7 +34,7 @@ func newTakeBack(conn *cli.Connection) *cobra.Command {
 			if backup == "" {
 				return cli.Usagef("--backup is required")
 			}
-			objects, err := readManifests(cmd, documents.Input{Names: []string{backup}})
+			objects, err := readManifests(cmd, input.Input{Names: []string{backup}})
 			if err != nil {
 				return err
 			}
@@ -59,14 +59,14 @@ const settleTime = 2 * time.Second
 
 func (i *importCommand) takeBack(ctx context.Context, server *installer.APIServer) error {
 	var objects []*unstructured.Unstructured
-	var items []importer.Item
+	var paths []intent.Path
 	isListed := map[string]bool{}
 	for _, item := range i.plan {
 		objects = append(objects, item.Object)
 		isOurs := item.Intent.IsWithin(i.cluster.Group()) && (item.Decision == importer.Taken || item.Decision == importer.Update)
 		if isOurs && !isListed[string(item.Intent)] {
 			isListed[string(item.Intent)] = true
-			items = append(items, item)
+			paths = append(paths, item.Intent)
 		}
 	}
 	created, err := importer.TakeBack(ctx, server, objects)
@@ -81,23 +81,9 @@ func (i *importCommand) takeBack(ctx context.Context, server *installer.APIServe
 		return errors.Join(errors.New("the Istio resources are still there: run the command again"), ctx.Err())
 	case <-time.After(settleTime):
 	}
-	if err := i.deleteIntents(ctx, items); err != nil {
+	if _, err := i.client.DeleteObjects(ctx, paths, client.DeleteOptions{}); err != nil {
 		return err
 	}
-	fmt.Fprintf(i.out, "deleted %d Istio resources\n", len(items))
-	return nil
-}
-
-// deleteIntents deletes the Istio resources of some items.
-func (i *importCommand) deleteIntents(ctx context.Context, items []importer.Item) error {
-	var ops []client.Operation
-	for _, item := range items {
-		ops = append(ops, client.Operation{Method: intent.Delete, Path: string(item.Intent)})
-	}
-	for _, t := range client.Transactions(ops) {
-		if _, err := i.client.Apply(ctx, t); err != nil {
-			return err
-		}
-	}
+	fmt.Fprintf(i.out, "deleted %d Istio resources\n", len(paths))
 	return nil
 }

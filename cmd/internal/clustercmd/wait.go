@@ -41,7 +41,7 @@ of a group or a project.
 func newWait(conn *cli.Connection) *cobra.Command {
 	var condition string
 	var limit time.Duration
-	resolver := cli.NewResolver(conn, cli.DeletedAsLastResort)
+	resolver := cli.NewResolver(conn, response.DeletedAsLastResort)
 	cmd := &cobra.Command{
 		Use:   "wait KIND NAME",
 		Short: "Wait until an intent has arrived everywhere, or is gone everywhere",
@@ -55,7 +55,7 @@ func newWait(conn *cli.Connection) *cobra.Command {
 				return cli.Usagef("--for %q: must be in-sync or deleted", condition)
 			}
 			if condition == "deleted" {
-				resolver.Deleted = cli.WithDeleted
+				resolver.Deleted = response.WithDeleted
 			}
 			path, err := resolver.Resolve(cmd.Context(), args)
 			if err != nil {
@@ -154,7 +154,7 @@ func waitUntilDeleted(ctx context.Context, c *client.Client, path intent.Path) e
 	for {
 		resp, err := c.Send(ctx, client.Request{Method: http.MethodGet, Path: string(path)})
 		if client.IsNotFound(err) { // a mistyped path has no history
-			_, err = c.Do(ctx, client.Request{Method: http.MethodGet, Path: string(path) + "/history", Query: url.Values{"limit": {"1"}}})
+			_, err = c.Do(ctx, client.Request{Method: http.MethodGet, Path: document.URLPath("history", path), Query: url.Values{"limit": {"1"}}})
 			return err
 		} else if err != nil {
 			return err

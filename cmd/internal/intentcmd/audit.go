@@ -20,7 +20,7 @@ func newAudit(conn *cli.Connection) *cobra.Command {
 	f, limit := cli.FormatTable, 0
 	var by string
 	var since uint64
-	resolver := cli.NewResolver(conn, cli.WithDeleted)
+	resolver := cli.NewResolver(conn, response.WithDeleted)
 	cmd := &cobra.Command{
 		Use:   "audit [KIND NAME]",
 		Short: "Print the audit log",

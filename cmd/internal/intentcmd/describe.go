@@ -36,7 +36,7 @@ var partsOf = map[intent.Kind][]intent.Kind{
 const recentChanges = 5
 
 func newDescribe(conn *cli.Connection) *cobra.Command {
-	resolver := cli.NewResolver(conn, cli.WithoutDeleted)
+	resolver := cli.NewResolver(conn, response.WithoutDeleted)
 	return resolver.AddTo(&cobra.Command{
 		Use:   "describe KIND NAME",
 		Short: "Print the details, the delivery and the recent changes of an object",

@@ -2,7 +2,11 @@ package intentcmd
 
 import (
 	"cmp"
+	"fmt"
+	"io"
 
+	"github.com/aymanbagabas/go-udiff"
+	"github.com/aymanbagabas/go-udiff/myers"
 	"github.com/spf13/cobra"
 
 	"github.com/meshwright/meshwright/api/response"
@@ -20,7 +24,8 @@ moment is a revision, or a time such as 2026-03-01T14:00:00Z.
 The exit code is 0 if there is no difference, 1 if there is one, and higher if the command failed.`
 
 func newDiff(conn *cli.Connection) *cobra.Command {
-	a := applier{sender: sender{dryRun: true, report: cli.ChangeReport{Format: cli.FormatTable}}}
+	var a applier
+	a.DryRun = true
 	var m moments
 	format := formatPatch
 	cmd := &cobra.Command{
@@ -35,15 +40,18 @@ func newDiff(conn *cli.Connection) *cobra.Command {
 			} else if m != (moments{}) {
 				return m.compare(cmd, conn)
 			}
-			compare := a.printPatch
+			result, err := a.send(cmd, conn)
 			if format == formatMarkdown {
-				compare = a.printPlan
+				err = printPlan(cmd.OutOrStdout(), result.Preview, err)
+			} else if err == nil { // standard output is a patch
+				cli.PrintRunning(cmd.ErrOrStderr(), result.Preview)
+				cli.PrintLosses(cmd.ErrOrStderr(), result.Preview.NeedsConfirmation)
+				err = printPatch(cmd.OutOrStdout(), "stored", "given", result.Preview.Documents)
 			}
-			differs, err := compare(cmd, conn)
 			if err != nil {
 				return cli.FailedComparison(err)
 			}
-			if differs {
+			if len(result.Preview.Documents) > 0 {
 				return cli.ErrDifferent
 			}
 			return nil
@@ -59,19 +67,22 @@ func newDiff(conn *cli.Connection) *cobra.Command {
 
 const formatPatch cli.Format = "patch"
 
-// printPatch prints the unified diff of the documents that the command line names, and reports whether any differs.
-func (a *applier) printPatch(cmd *cobra.Command, conn *cli.Connection) (differs bool, err error) {
-	differences := comparison{oldName: "stored", newName: "given"}
-	a.show = func(preview *response.Preview) error {
-		differences.changes = append(differences.changes, preview.Objects...)
-		cli.PrintLosses(cmd.ErrOrStderr(), preview.NeedsConfirmation) // standard output is a patch
-		return nil
+// printPatch writes a unified diff for each document.
+func printPatch(w io.Writer, oldName, newName string, changes []response.DocumentChange) error {
+	for _, c := range changes {
+		text, err := unifiedDiff(oldName+" "+c.Name, newName+" "+c.Name, c.Before, c.After)
+		if err != nil {
+			return err
+		}
+		fmt.Fprint(w, text)
 	}
-	if err := a.run(cmd, conn); err != nil {
-		return false, err
-	}
-	differences.client = a.client
-	return differences.print(cmd.Context(), cmd.OutOrStdout())
+	return nil
+}
+
+// unifiedDiff compares two texts line by line.
+func unifiedDiff(oldName, newName, before, after string) (string, error) {
+	//nolint:staticcheck // The other algorithm compares letters, so it shows equal lines as changed.
+	return udiff.ToUnified(oldName, newName, before, myers.ComputeEdits(before, after), udiff.DefaultContextLines)
 }
 
 // moments are the flags that compare the store with itself.
@@ -89,21 +100,12 @@ func (m moments) compare(cmd *cobra.Command, conn *cli.Connection) error {
 	if err != nil {
 		return cli.FailedComparison(err)
 	}
-	differences := comparison{client: c, oldName: m.from, newName: cmp.Or(m.to, "now"), changes: diff.Objects}
-	if m.to != "" {
-		since, err := c.Diff(cmd.Context(), m.to, "", m.cluster)
-		if err != nil {
-			return cli.FailedComparison(err)
-		}
-		differences.later = since.Objects
-	}
-	intentsDiffer, err := differences.print(cmd.Context(), cmd.OutOrStdout())
-	if err != nil {
+	if err := printPatch(cmd.OutOrStdout(), m.from, cmp.Or(m.to, "now"), diff.Documents); err != nil {
 		return cli.FailedComparison(err)
 	}
 	cli.PrintWarnings(cmd.ErrOrStderr(), diff.Warnings)
 	err = cli.PrintEffects(cmd.OutOrStdout(), &diff)
-	if err == nil && (intentsDiffer || len(diff.Clusters) > 0) {
+	if err == nil && (len(diff.Documents) > 0 || len(diff.Clusters) > 0) {
 		return cli.ErrDifferent
 	}
 	return cli.FailedComparison(err)

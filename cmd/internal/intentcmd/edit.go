@@ -6,14 +6,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
-	"maps"
 	"net/http"
 	"os"
 	"os/exec"
-	"slices"
-	"strconv"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -21,7 +16,6 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
-	"github.com/meshwright/meshwright/cmd/internal/documents"
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
@@ -35,7 +29,7 @@ If somebody else changes the object in the meantime, the file opens again with t
 
 func newEdit(conn *cli.Connection) *cobra.Command {
 	var e editor
-	resolver := cli.NewResolver(conn, cli.WithoutDeleted)
+	resolver := cli.NewResolver(conn, response.WithoutDeleted)
 	cmd := &cobra.Command{
 		Use:        "edit KIND NAME",
 		SuggestFor: []string{"label", "patch"},
@@ -53,7 +47,7 @@ func newEdit(conn *cli.Connection) *cobra.Command {
 				return err
 			}
 			e.path, e.command = path, cmp.Or(conn.Variable("VISUAL"), conn.Variable("EDITOR"), "vi")
-			e.stdin, e.stdout, e.stderr = cmd.InOrStdin(), cmd.OutOrStdout(), cmd.ErrOrStderr()
+			e.cmd = cmd
 			return e.edit(cmd.Context())
 		},
 	}
@@ -67,12 +61,9 @@ type editor struct {
 	path    intent.Path
 	command string
 	confirm string
-	stdin   io.Reader
-	stdout  io.Writer
-	stderr  io.Writer
+	cmd     *cobra.Command
 
-	versions map[intent.Path]string // of the objects that the user has seen
-	current  string                 // their document
+	current, etag string // of the document that the user has seen
 }
 
 // edit opens the object until the server takes it, or the user gives up.
@@ -97,7 +88,7 @@ func (e *editor) edit(ctx context.Context) error {
 			if complaint != "" {
 				return fmt.Errorf("nothing was changed. Your text is in %s", file.Name())
 			}
-			fmt.Fprintln(e.stdout, "Nothing was changed.")
+			fmt.Fprintln(e.cmd.OutOrStdout(), "Nothing was changed.")
 			return os.Remove(file.Name())
 		}
 		text = edited
@@ -120,29 +111,12 @@ const editHeader = `# Change the object, save the file and close it. Lines that 
 
 // read gets the current document.
 func (e *editor) read(ctx context.Context) error {
-	paths := []intent.Path{e.path}
-	if form := document.FormOf(e.path.Kind()); form != nil && len(form.Children()) > 0 {
-		within, err := readWithin(ctx, e.client, e.path)
-		if err != nil {
-			return err
-		}
-		for _, o := range within {
-			paths = append(paths, o.Path)
-		}
+	doc, etag, err := e.client.Document(ctx, e.path)
+	if err != nil {
+		return err
 	}
-	objects, versions := objectMap{}, map[intent.Path]string{}
-	for _, p := range removeRepeated(paths) { // an export has no versions
-		var object response.Object // with a map as its spec, so that fields of a newer server are not dropped unseen
-		if err := e.client.Get(ctx, string(p), nil, &object); p != e.path && client.IsNotFound(err) {
-			continue
-		} else if err != nil {
-			return err
-		}
-		objects.set(p, &object)
-		versions[p] = object.Metadata.ResourceVersion
-	}
-	text, err := objects.marshal()
-	e.versions, e.current = versions, text
+	text, err := document.WriteYAML(doc)
+	e.current, e.etag = string(text), etag
 	return err
 }
 
@@ -152,7 +126,7 @@ func (e *editor) open(ctx context.Context, file, header, text string) (string, e
 		return "", err
 	}
 	cmd := exec.CommandContext(ctx, "sh", "-c", e.command+` "$0"`, file) // like git: the variable may have arguments
-	cmd.Stdin, cmd.Stdout, cmd.Stderr = e.stdin, e.stdout, e.stderr
+	cmd.Stdin, cmd.Stdout, cmd.Stderr = e.cmd.InOrStdin(), e.cmd.OutOrStdout(), e.cmd.ErrOrStderr()
 	if err := cmd.Run(); err != nil {
 		return "", fmt.Errorf("the editor %q failed: %w", e.command, err)
 	}
@@ -165,83 +139,23 @@ func (e *editor) open(ctx context.Context, file, header, text string) (string, e
 
 // write sends the changes in an edited document, if nobody else has changed the document.
 func (e *editor) write(ctx context.Context, text string) error {
-	ops, err := e.changes(text)
+	result, err := e.client.Replace(ctx, e.path, []byte(text), e.etag, client.WriteOptions{Confirm: e.confirm})
+	if p, ok := errors.AsType[*client.Problem](err); ok {
+		p.DropPositions() // the lines move when the reason is put on top
+	}
 	if err != nil {
 		return err
 	}
-	latest := *e
-	if err := latest.read(ctx); err != nil {
-		return err
+	if len(result.Results)+len(result.Running) == 0 {
+		fmt.Fprintln(e.cmd.OutOrStdout(), "Nothing was changed.")
 	}
-	if latest.current != e.current { // the conditions of the operations cover only their own objects
-		return errChangedMeanwhile
-	}
-	transactions := client.Transactions(ops)
-	if len(transactions) == 0 {
-		fmt.Fprintln(e.stdout, "Nothing was changed.")
-		return nil
-	}
-	if len(transactions) > 1 {
-		return fmt.Errorf("the %d changed objects do not fit into one transaction: change fewer at a time", len(ops))
-	}
-	t := transactions[0]
-	t.Confirm = e.confirm
-	report := cli.ChangeReport{Out: e.stdout, Stderr: e.stderr, Format: cli.FormatTable}
-	return report.Apply(ctx, e.client, t)
-}
-
-var errChangedMeanwhile = errors.New("somebody else has changed the object")
-
-// changes returns the operations that turn the current document into an edited one. They leave out the
-// unchanged objects, because writing these would take them out of a rollout.
-func (e *editor) changes(text string) (ops []client.Operation, err error) {
-	seen, err := readText(e.current)
-	if err != nil {
-		return nil, err
-	}
-	edited, err := readText(text)
-	if err != nil {
-		return nil, err
-	}
-	isOutside := func(d documents.Document) bool {
-		return d.Path != e.path && (e.path.Service() == "" || !d.Path.IsWithin(e.path))
-	}
-	if len(edited) == 0 || edited[0].Path != e.path || slices.ContainsFunc(edited, isOutside) {
-		return nil, fmt.Errorf("the file must describe %s, and nothing else", document.Name(e.path))
-	}
-	bodies := map[intent.Path][]byte{}
-	for _, d := range seen {
-		bodies[d.Path] = d.Body
-	}
-	for _, d := range edited {
-		op := client.Operation{Method: intent.Create, Path: string(d.Path), Body: d.Body, Locate: func(field string) (place, name string) {
-			_, name = d.Place.Locate(field) // the lines move when the reason is put on top
-			return "", name
-		}}
-		if version, isStored := e.versions[d.Path]; isStored {
-			op.Method, op.IfMatch = intent.Put, strconv.Quote(version)
-		}
-		if !bytes.Equal(d.Body, bodies[d.Path]) {
-			ops = append(ops, op)
-		}
-		delete(bodies, d.Path)
-	}
-	for _, p := range slices.Backward(slices.Sorted(maps.Keys(bodies))) {
-		ops = append(ops, client.Operation{Method: intent.Delete, Path: string(p), IfMatch: strconv.Quote(e.versions[p]), Prune: true})
-	}
-	return ops, nil
-}
-
-// readText returns the objects that a text describes, parents first.
-func readText(text string) ([]documents.Document, error) {
-	docs, err := documents.Read(documents.Input{Names: []string{"-"}, Stdin: strings.NewReader(text)}, "")
-	return sortParentsFirst(slices.DeleteFunc(docs.Objects, func(d documents.Document) bool { return d.IsImplied })), err
+	return cli.PrintResult(e.cmd, cli.FormatTable, result)
 }
 
 // explain returns the message for the user about a rejection. If somebody else has changed the
 // object, that is the change, and the next write replaces it.
 func (e *editor) explain(ctx context.Context, rejection error) (string, error) {
-	if !errors.Is(rejection, errChangedMeanwhile) && !client.HasStatus(rejection, http.StatusPreconditionFailed) {
+	if !client.HasStatus(rejection, http.StatusPreconditionFailed) {
 		return document.Reword(rejection.Error()), nil
 	}
 	before := e.current

@@ -30,7 +30,7 @@ documents with --identity. Without it, the documents have the fingerprints of th
 func newExport(conn *cli.Connection) *cobra.Command {
 	var options client.ExportOptions
 	var directory string
-	resolver := cli.NewResolver(conn, cli.WithoutDeleted)
+	resolver := cli.NewResolver(conn, response.WithoutDeleted)
 	cmd := &cobra.Command{
 		Use:   "export [KIND NAME]",
 		Short: "Write objects as documents to apply elsewhere",
@@ -50,17 +50,17 @@ func newExport(conn *cli.Connection) *cobra.Command {
 				return err
 			}
 			all, err := c.Export(cmd.Context(), options)
-			if err == nil && len(all.Documents) == 0 {
+			if err == nil && len(all.Items) == 0 {
 				err = resolver.CheckScope(cmd.Context(), scope)
 			}
 			if err != nil {
 				return err
 			}
-			printExportWarnings(cmd.ErrOrStderr(), all)
+			cli.PrintWarnings(cmd.ErrOrStderr(), all.Warnings)
 			if directory != "" {
 				return writeExport(all, cmd.OutOrStdout(), cmd.ErrOrStderr(), directory, options.SealTo)
 			}
-			text, err := document.Marshal(all.Objects())
+			text, err := document.WriteYAML(all.Items...)
 			if err == nil {
 				_, err = cmd.OutOrStdout().Write(text)
 			}
@@ -73,33 +73,24 @@ func newExport(conn *cli.Connection) *cobra.Command {
 	return resolver.AddTo(cmd)
 }
 
-func printExportWarnings(stderr io.Writer, e response.Export) {
-	for _, p := range e.WithoutKey {
-		cli.PrintWarnings(stderr, []string{string(p) + ": the document lacks its private key: only an object that has the key takes it. --seal-to exports the key"})
-	}
-	if suffix := intent.DefaultSettings().HostSuffix; e.HostSuffix != suffix {
-		cli.PrintWarnings(stderr, []string{"the global names of services end with ." + e.HostSuffix + " only on a server with --host-suffix " + e.HostSuffix})
-	}
-}
-
 const exportMark = "# Written by meshwright export, which overwrites changes.\n"
 
 // writeExport writes a file for each group, for the clusters of each provider, and for
 // each other kind.
-func writeExport(e response.Export, stdout, stderr io.Writer, path, recipient string) error {
+func writeExport(e response.DocumentList, stdout, stderr io.Writer, path, recipient string) error {
 	directory := cli.Directory{Path: path, Mark: exportMark, Command: "meshwright export --out"}
 	written, err := directory.Written()
 	if err != nil {
 		return err
 	}
-	byName := map[string][]document.Object{}
-	for _, d := range e.Objects() {
-		name := fileName(d.Path)
+	byName := map[string][]map[string]any{}
+	for _, d := range e.Items {
+		name := fileName(document.PathOf(d))
 		byName[name] = append(byName[name], d)
 	}
 	var files []cli.File
 	for _, name := range slices.Sorted(maps.Keys(byName)) {
-		text, err := document.Marshal(byName[name])
+		text, err := document.WriteYAML(byName[name]...)
 		if err != nil {
 			return err
 		}

@@ -14,8 +14,8 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
-	"github.com/meshwright/meshwright/cmd/internal/documents"
 	"github.com/meshwright/meshwright/intentapi/client"
+	"github.com/meshwright/meshwright/intentapi/documents"
 )
 
 const getLong = `List the objects of a kind in all projects that you may read, or print some of them by name. Without arguments, list
@@ -48,7 +48,7 @@ type getter struct {
 }
 
 func newGet(conn *cli.Connection) *cobra.Command {
-	g := &getter{conn: conn, resolver: cli.NewResolver(conn, cli.WithoutDeleted)}
+	g := &getter{conn: conn, resolver: cli.NewResolver(conn, response.WithoutDeleted)}
 	cmd := &cobra.Command{
 		Use:        "get [KIND [NAME...]]",
 		SuggestFor: []string{"list", "ls"},
@@ -112,6 +112,8 @@ func (g *getter) run(cmd *cobra.Command, args []string) error {
 		return g.printRollouts(cmd, c, paths)
 	case kind == intent.KindAgentCA, kind == intent.KindAgent, g.format.isDocument() && documents.IsObject(documents.RESTPath(args[0])):
 		return g.printStored(cmd, c, paths)
+	case g.format.isDocument():
+		return g.printDocuments(cmd, c, paths)
 	}
 	return g.printNamed(cmd, c, paths)
 }
@@ -128,7 +130,7 @@ func writeNouns(w io.Writer) {
 func (g *getter) tableOptions(path intent.Path) client.TableOptions {
 	return client.TableOptions{
 		Path: path, Project: g.resolver.Project, Group: g.resolver.Group, Selector: g.selector,
-		Documents: g.format.isDocument(), OmitCells: g.format.isDocument() || g.format.Format == formatName,
+		OmitCells: g.format.Format == formatName,
 	}
 }
 
@@ -139,6 +141,8 @@ func (g *getter) list(cmd *cobra.Command, c *client.Client, noun document.Noun, 
 		return g.printRollouts(cmd, c, nil)
 	case !slices.Contains(intent.Kinds, noun.Kind):
 		return cli.Usagef("get does not list %s: `meshwright get` names its kinds, and `meshwright cluster --help` has the commands for agents and tokens", noun.Plural)
+	case g.format.isDocument():
+		return g.listDocuments(cmd, c, noun, collection)
 	}
 	table, err := readTable(cmd, c, noun.Kind, g.tableOptions(collection))
 	if err != nil {
@@ -147,7 +151,43 @@ func (g *getter) list(cmd *cobra.Command, c *client.Client, noun document.Noun, 
 	if len(table.Rows) == 0 {
 		fmt.Fprintln(cmd.ErrOrStderr(), g.explainEmptyList(noun))
 	}
-	return g.print(cmd, table, true)
+	return g.print(cmd, table)
+}
+
+func (g *getter) listDocuments(cmd *cobra.Command, c *client.Client, noun document.Noun, collection intent.Path) error {
+	docs, err := c.Documents(cmd.Context(), g.resolver.Reference(noun.Kind, ""), g.selector)
+	if err != nil {
+		return err
+	}
+	docs = slices.DeleteFunc(docs, func(d map[string]any) bool { return !document.PathOf(d).IsWithin(collection) })
+	if len(docs) == 0 {
+		fmt.Fprintln(cmd.ErrOrStderr(), g.explainEmptyList(noun))
+	}
+	return g.writeDocuments(cmd.OutOrStdout(), docs)
+}
+
+func (g *getter) printDocuments(cmd *cobra.Command, c *client.Client, paths []intent.Path) (err error) {
+	docs := make([]map[string]any, len(paths))
+	for i, p := range paths {
+		if docs[i], _, err = c.Document(cmd.Context(), p); err != nil {
+			return err
+		}
+	}
+	if len(docs) == 1 && g.format.Format == cli.FormatJSON {
+		return cli.PrintValue(cmd.OutOrStdout(), cli.FormatJSON, docs[0], nil)
+	}
+	return g.writeDocuments(cmd.OutOrStdout(), docs)
+}
+
+func (g *getter) writeDocuments(w io.Writer, docs []map[string]any) error {
+	if g.format.Format == cli.FormatJSON {
+		return cli.PrintValue(w, cli.FormatJSON, docs, nil)
+	}
+	text, err := document.WriteYAML(docs...)
+	if err == nil {
+		_, err = w.Write(text)
+	}
+	return err
 }
 
 // explainEmptyList says why a list may be empty, and what to do next.
@@ -181,15 +221,12 @@ func (g *getter) printNamed(cmd *cobra.Command, c *client.Client, paths []intent
 		}
 		all.Columns, all.Rows = table.Columns, append(all.Rows, table.Rows...)
 	}
-	return g.print(cmd, all, len(paths) > 1)
+	return g.print(cmd, all)
 }
 
-func (g *getter) print(cmd *cobra.Command, table response.Table, isList bool) error {
+func (g *getter) print(cmd *cobra.Command, table response.Table) error {
 	out := cmd.OutOrStdout()
-	switch {
-	case g.format.isDocument():
-		return printDocuments(cmd, table.Rows, g.format.Format, isList)
-	case g.format.Format == formatName:
+	if g.format.Format == formatName {
 		for _, row := range table.Rows {
 			printName(out, row.Path)
 		}

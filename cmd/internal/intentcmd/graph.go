@@ -42,7 +42,7 @@ func (f *graphFormat) Set(s string) error {
 
 func newGraph(conn *cli.Connection) *cobra.Command {
 	format, cluster := graphFormat("svg"), ""
-	resolver := cli.NewResolver(conn, cli.WithoutDeleted)
+	resolver := cli.NewResolver(conn, response.WithoutDeleted)
 	cmd := &cobra.Command{
 		Use:   "graph [KIND NAME]",
 		Short: "Draw who may call whom",

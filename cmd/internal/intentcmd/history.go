@@ -25,7 +25,7 @@ The history of a service includes its clients and routes, and that of a client i
 
 func newHistory(conn *cli.Connection) *cobra.Command {
 	f, limit := cli.FormatTable, 0
-	resolver := cli.NewResolver(conn, cli.WithDeleted)
+	resolver := cli.NewResolver(conn, response.WithDeleted)
 	cmd := &cobra.Command{
 		Use:     "history KIND NAME",
 		Short:   "Print the change history of an object",
@@ -37,11 +37,7 @@ func newHistory(conn *cli.Connection) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			read := (*client.Client).History
-			if hasParts(path) {
-				read = (*client.Client).HistoryWithin
-			}
-			list := func(c *client.Client) ([]response.HistoryEntry, error) { return read(c, cmd.Context(), path, limit) }
+			list := func(c *client.Client) ([]response.HistoryEntry, error) { return c.History(cmd.Context(), path, limit) }
 			return cli.PrintChanges(cmd, conn, limit, f, list, writeHistory)
 		},
 	}

@@ -4,10 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/intentapi"
-	"github.com/meshwright/meshwright/intentapi/client"
 	"github.com/meshwright/meshwright/intentapi/pipeline"
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/state"
@@ -27,26 +24,10 @@ func (m *memoryStore) Update(_ context.Context, _ state.Priority, decide state.D
 	return result, err
 }
 
-func (m *memoryStore) exists(_ context.Context, p intent.Path) (bool, error) {
-	return m.state.Get(p) != nil, nil
-}
-
-// submit sends a transaction through the write pipeline as an admin. The error is a [client.Problem].
-func (m *memoryStore) submit(ctx context.Context, t *client.Transaction, dryRun bool) (warnings []string, err error) {
-	parsed, err := intentapi.ParseTransaction(t.Body(), m.state)
-	if err != nil {
-		return nil, t.Problem(problem.From(err))
-	}
-
+// submit sends a change through the write pipeline as an admin.
+func (m *memoryStore) submit(ctx context.Context, change *intentapi.ChangeSet) (warnings []string, err error) {
 	writes := pipeline.Pipeline{Store: m, Now: time.Now}
-	result, err := writes.Submit(ctx, pipeline.Caller{Identity: access.Unrestricted}, parsed.Operations, pipeline.Options{
-		DryRun:   dryRun,
-		Children: parsed.Children,
-		Consent:  pipeline.Consent{ToAll: true}, // nobody relies on the state after an earlier transaction
-		SkipLint: true,                          // the next transaction could make these warnings wrong
-	})
-	if err != nil {
-		return nil, t.Problem(problem.From(parsed.Locate(err)))
-	}
-	return append(result.Warnings, parsed.Warnings...), nil
+	options := pipeline.Options{Consent: pipeline.Consent{ToAll: true}, SkipLint: true} // the validator lints with places
+	result, err := writes.Submit(ctx, pipeline.Caller{Identity: access.Unrestricted}, change.Operations, options)
+	return append(result.Warnings, change.Warnings...), err
 }

@@ -3,14 +3,12 @@ package intentcmd
 import (
 	"fmt"
 	"io"
-	"os"
 	"path"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
-	"sigs.k8s.io/yaml"
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
@@ -30,32 +28,6 @@ start one with --rollout FILE, where the file has a strategy such as
   absent: {policy: skip}
 
 The objects are stored when the last wave has confirmed them. If a cluster rejects them, all clusters go back.`
-
-// strategyFlag is the flag --rollout. Its value is the content of the file, in JSON.
-type strategyFlag string
-
-func (f *strategyFlag) addTo(cmd *cobra.Command) {
-	cmd.Flags().Func("rollout", "YAML `file` with the waves in which clusters get the change: see meshwright rollout --help.", func(name string) error {
-		text, err := os.ReadFile(name)
-		if err == nil {
-			text, err = yaml.YAMLToJSONStrict(text)
-		}
-		*f = strategyFlag(text)
-		return err
-	})
-}
-
-// transactions distributes operations over transactions. A rollout must fit into one.
-func (f strategyFlag) transactions(ops []client.Operation) ([]*client.Transaction, error) {
-	all := client.Transactions(ops)
-	if f != "" && len(all) > 1 {
-		return nil, cli.Usagef("a rollout is one transaction, and these %d objects need %d: change fewer objects at a time, or omit --rollout", len(ops), len(all))
-	}
-	for _, t := range all {
-		t.Rollout = string(f)
-	}
-	return all, nil
-}
 
 func newRollout(conn *cli.Connection) *cobra.Command {
 	cmd := &cobra.Command{

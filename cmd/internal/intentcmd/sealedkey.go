@@ -9,16 +9,17 @@ import (
 	"io"
 	"os"
 	"regexp"
+	"strconv"
 
 	"filippo.io/age"
 
-	"github.com/meshwright/meshwright/cmd/internal/documents"
+	"github.com/meshwright/meshwright/api/document"
 )
 
 // openKeys decrypts the private keys in documents of an export with the age identities in a
 // file. Without a file it keeps the fingerprints; the server accepts one that
 // matches the stored key.
-func openKeys(docs []documents.Document, file string) error {
+func openKeys(files []document.File, file string) error {
 	var identities []age.Identity
 	if file != "" {
 		text, err := os.ReadFile(file)
@@ -29,16 +30,16 @@ func openKeys(docs []documents.Document, file string) error {
 			return fmt.Errorf("--identity %s: %w", file, err)
 		}
 	}
-	for i := range docs {
-		d, errs := &docs[i], []error{}
-		d.Body = sealedKey.ReplaceAllFunc(d.Body, func(sealed []byte) []byte {
+	for i := range files {
+		f, errs := &files[i], []error{}
+		f.Data = quotedSealedKey.ReplaceAllFunc(f.Data, func(sealed []byte) []byte {
 			found := sealedKey.FindSubmatch(sealed)
 			if identities == nil {
-				return found[1]
+				return strconv.AppendQuote(nil, string(found[1]))
 			}
 			key, err := openKey(found[2], identities)
 			if err != nil {
-				errs = append(errs, fmt.Errorf("%s: the private key can't be opened with --identity: %w", d.Place, err))
+				errs = append(errs, fmt.Errorf("%s: the private key can't be opened with --identity: %w", f.Name, err))
 			}
 			return key
 		})
@@ -49,7 +50,7 @@ func openKeys(docs []documents.Document, file string) error {
 	return nil
 }
 
-// openKey returns a key as it stands between the quotes of a JSON string.
+// openKey returns a key as a JSON string. That is valid YAML too, and keeps the line numbers.
 func openKey(sealed []byte, identities []age.Identity) ([]byte, error) {
 	r, err := age.Decrypt(base64.NewDecoder(base64.StdEncoding, bytes.NewReader(sealed)), identities...)
 	if err != nil {
@@ -59,15 +60,14 @@ func openKey(sealed []byte, identities []age.Identity) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	text, err := json.Marshal(string(key))
-	if err != nil {
-		return nil, err
-	}
-	return bytes.Trim(text, `"`), nil
+	return json.Marshal(string(key))
 }
 
 // sealedKey matches a private key as the server seals it: its fingerprint, and an age file.
 var sealedKey = regexp.MustCompile(`(sha256:[0-9a-f]{64}),age:([A-Za-z0-9+/=]+)`)
+
+// quotedSealedKey also matches the quotation marks, if there are any.
+var quotedSealedKey = regexp.MustCompile(`["']?` + sealedKey.String() + `["']?`)
 
 // keepSealed puts the sealed keys of an old text in the place of the same keys in a new one:
 // sealing a key again would change the file.

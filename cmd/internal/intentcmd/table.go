@@ -1,14 +1,12 @@
 package intentcmd
 
 import (
-	"encoding/json"
 	"fmt"
 	"io"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
-	"sigs.k8s.io/yaml"
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
@@ -100,31 +98,4 @@ func joinItems(items []string) string {
 		return strings.Join(items, "; ")
 	}
 	return strings.Join(items, ",")
-}
-
-// printDocuments prints the documents of some rows as a stream of YAML, or as JSON.
-func printDocuments(cmd *cobra.Command, rows []response.Row, format cli.Format, isList bool) error {
-	var texts []string
-	for _, row := range rows {
-		if row.Document == "" {
-			fmt.Fprintf(cmd.ErrOrStderr(), "note: %s has no document, because nothing is granted to it\n", document.Name(row.Path))
-		} else {
-			texts = append(texts, row.Document)
-		}
-	}
-	if format == cli.FormatYAML {
-		_, err := fmt.Fprint(cmd.OutOrStdout(), strings.Join(texts, "---\n"))
-		return err
-	}
-	values := make([]json.RawMessage, len(texts))
-	for i, text := range texts {
-		var err error
-		if values[i], err = yaml.YAMLToJSON([]byte(text)); err != nil {
-			return fmt.Errorf("write a document as JSON: %w", err)
-		}
-	}
-	if !isList && len(values) == 1 {
-		return cli.PrintValue(cmd.OutOrStdout(), format, values[0], nil)
-	}
-	return cli.PrintValue(cmd.OutOrStdout(), format, values, nil)
 }

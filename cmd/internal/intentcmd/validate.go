@@ -36,11 +36,11 @@ func newValidate() *cobra.Command {
 			"  meshwright validate -f intents -R --strict   # in CI, where a misspelled app must fail",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			docs, readErr := files.read(cmd)
-			if readErr != nil && len(docs.Objects) == 0 {
-				return readErr
+			read, _, err := files.read(cmd)
+			if err != nil {
+				return err
 			}
-			report, err := validate(cmd.Context(), docs.Objects, readErr)
+			report, err := validate(cmd.Context(), read)
 			if err != nil {
 				return err
 			}

@@ -2,21 +2,19 @@ package intentcmd
 
 import (
 	"bytes"
-	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"net/http"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
-	"github.com/meshwright/meshwright/cmd/internal/documents"
-	"github.com/meshwright/meshwright/intentapi/client"
+	"github.com/meshwright/meshwright/api/problem"
+	"github.com/meshwright/meshwright/intentapi"
+	"github.com/meshwright/meshwright/intentapi/documents"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/lint"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -25,8 +23,8 @@ import (
 // maxRejections bounds how often the documents are applied. A server names only the first conflict of a transaction.
 const maxRejections = 50
 
-// A validator has no rules of its own. It sends the transactions of apply to a [memoryStore], and
-// after each rejection sends them again without the refused document.
+// A validator has no rules of its own. It applies the documents to a [memoryStore], and
+// after each rejection applies them again without the refused document.
 type validator struct {
 	validationReport
 	store memoryStore
@@ -36,23 +34,25 @@ type validator struct {
 	isUnread bool // some documents could not be parsed, and may describe anything
 }
 
-// validate checks documents. readErr names the other documents of the input, which could not be parsed.
-func validate(ctx context.Context, docs []documents.Document, readErr error) (*validationReport, error) {
-	v := &validator{store: memoryStore{state.New()}, isUnread: readErr != nil}
+// validate checks the documents in some files.
+func validate(ctx context.Context, files []document.File) (*validationReport, error) {
+	docs, err := documents.Parse(files, documents.AdminLimits)
+	v := &validator{store: memoryStore{state.New()}, isUnread: err != nil}
 	if v.isUnread {
-		v.errors = strings.Split(readErr.Error(), "\n")
+		v.addErrors(err)
 	}
 	paths := map[intent.Path]bool{}
-	for _, d := range docs {
+	for _, d := range docs.Objects {
 		if paths[d.Path] && d.IsImplied {
 			continue
 		}
 		paths[d.Path] = true
-		if err := v.addDocument(ctx, d); err != nil {
-			return nil, err
-		}
+		v.addDocument(d)
 	}
 	v.objects = len(paths)
+	for _, s := range docs.Skipped {
+		v.warnings = append(v.warnings, "skipped "+s.Violation().String())
+	}
 	for range maxRejections {
 		assumed := assume(v.docs, v.refused, v.isUnread)
 		isAccepted, err := v.apply(ctx, assumed)
@@ -71,113 +71,71 @@ func validate(ctx context.Context, docs []documents.Document, readErr error) (*v
 	return &v.validationReport, nil
 }
 
-// addDocument checks the fields of a document by a dry run of it alone. So each document's errors are found, even below a refused one.
-func (v *validator) addDocument(ctx context.Context, d documents.Document) error {
+// addDocument checks the fields of a document by itself. So each document's errors are found, even below a refused one.
+func (v *validator) addDocument(d documents.Document) {
 	if body, hasFingerprint := withoutFingerprint(d); hasFingerprint {
 		v.unchecked = append(v.unchecked, fmt.Sprintf("%s: the certificates, because only the server has the key of this fingerprint", d.Place))
 		if d.Body = body; body == nil {
-			return nil
+			return
 		}
 	}
-	op := client.Operation{Method: intent.Put, Path: string(d.Path) + d.Part, Body: d.Body, State: d.State}
-	if d.Action == documents.PostPart {
-		op.Method = intent.Create
+	if _, err := intentapi.NewChangeSet([]documents.Document{d}, "", v.store.state.Get); err != nil {
+		v.refused = append(v.refused, d)
+		v.addErrors(err)
+		return
 	}
-	_, err := v.store.submit(ctx, client.Transactions([]client.Operation{op})[0], true)
-	rejection, isRejection := errors.AsType[*client.Problem](err)
-	switch {
-	case err == nil, client.IsNotFound(err), client.HasStatus(err, http.StatusConflict): // it needs other objects
-		v.docs = append(v.docs, d)
-	case isRejection && rejection.Status < http.StatusInternalServerError:
-		v.refuse(d, rejection.Detail, rejection.Errors)
-	default:
-		return err
-	}
-	return nil
+	v.docs = append(v.docs, d)
 }
 
 // apply writes the documents to an empty store. After a rejection, it takes the refused documents out.
 func (v *validator) apply(ctx context.Context, assumed *assumptions) (isAccepted bool, err error) {
-	v.store.state = state.New()
-	a := applier{replaced: newReplacements(assumed.applicable)}
-	ops, parts, _, err := a.plan(ctx, slices.Concat(assumed.standIns, assumed.applicable), v.store.exists)
-	if err != nil {
+	objects := slices.Concat(assumed.standIns, assumed.applicable)
+	documents.SortParentsFirst(objects)
+	var rejected *documents.Document
+	var warnings []string
+	change, err := intentapi.NewChangeSet(objects, "", v.store.state.Get)
+	if err == nil {
+		warnings, err = v.store.submit(ctx, change)
+		rejected, err = change.Locate(err)
+	}
+	if err == nil {
+		v.warnings = append(v.warnings, slices.DeleteFunc(warnings, assumed.isMentionedIn)...)
+		return true, nil
+	} else if problem.From(err).Status >= http.StatusInternalServerError {
 		return false, err
 	}
-	ops = append(a.replaced.keepTogether(ops), parts...)
-	var warnings []string
-	for _, t := range client.Transactions(ops) {
-		more, err := v.store.submit(ctx, t, false)
-		if rejection, ok := errors.AsType[*client.Problem](err); ok && rejection.Status < http.StatusInternalServerError {
-			v.refuseTransaction(rejection, ops[:t.Len()], assumed)
-			return false, nil
-		} else if err != nil {
-			return false, err
-		}
-		ops, warnings = ops[t.Len():], append(warnings, more...)
-	}
-	v.warnings = slices.DeleteFunc(warnings, assumed.isMentionedIn)
-	return true, nil
-}
 
-// refuseTransaction records the rejection of a transaction. If it names no document, it applies to
-// all documents.
-func (v *validator) refuseTransaction(rejection *client.Problem, ops []client.Operation, assumed *assumptions) {
-	indexOf := func(op client.Operation) int {
-		return slices.IndexFunc(v.docs, func(d documents.Document) bool {
-			return string(d.Path)+d.Part == op.Path && bytes.Equal(d.Body, op.Body)
-		})
-	}
-	byOperation := map[int][]field.Violation{}
-	for _, violation := range rejection.Errors {
-		if i, _, ok := splitOperationPointer(violation.Field); ok && i < len(ops) && indexOf(ops[i]) >= 0 {
-			byOperation[i] = append(byOperation[i], violation)
-		}
-	}
-	for _, i := range slices.Sorted(maps.Keys(byOperation)) {
-		at := indexOf(ops[i])
-		if at < 0 { // it has gone with another orphan
-			continue
-		}
-		d := v.docs[at]
-		v.docs = slices.Delete(v.docs, at, at+1)
-		switch missing := assumed.missingAbove(d.Path); {
-		case missing != "":
-			v.refuseOrphans(d, missing)
-		case v.mayFollowFromErrors(d, byOperation[i]):
-			v.refused = append(v.refused, d)
-		default:
-			v.refuse(d, "", byOperation[i])
-		}
-	}
-	if len(byOperation) == 0 {
-		v.errors = append(v.errors, rejection.Error())
+	i := slices.IndexFunc(v.docs, func(d documents.Document) bool {
+		return rejected != nil && d.Path == rejected.Path && bytes.Equal(d.Body, rejected.Body)
+	})
+	if i < 0 { // the rejection applies to all documents
+		v.addErrors(err)
 		v.refused, v.docs = append(v.refused, v.docs...), nil
+		return false, nil
 	}
+	v.docs = slices.Delete(v.docs, i, i+1)
+	if missing := assumed.missingAbove(rejected.Path); missing != "" {
+		v.refuseOrphans(*rejected, missing)
+		return false, nil
+	}
+	if !v.mayFollowFromErrors(*rejected, problem.From(err).Errors) {
+		v.addErrors(err)
+	}
+	v.refused = append(v.refused, *rejected)
+	return false, nil
 }
 
-// splitOperationPointer splits /operations/3/body/spec/port into 3 and /spec/port.
-func splitOperationPointer(pointer string) (index int, inBody string, ok bool) {
-	number, rest, _ := strings.Cut(strings.TrimPrefix(pointer, "/operations/"), "/")
-	index, err := strconv.Atoi(number)
-	if inBody, ok = strings.CutPrefix(rest, "body"); !ok {
-		inBody = ""
+// addErrors records the violations of a rejection.
+func (v *validator) addErrors(rejection error) {
+	p := problem.From(rejection)
+	if len(p.Errors) == 0 {
+		v.errors = append(v.errors, p.Detail)
 	}
-	return index, inBody, err == nil
-}
-
-// refuse records the errors of a document.
-func (v *validator) refuse(d documents.Document, detail string, violations []field.Violation) {
-	v.refused = append(v.refused, d)
-	if len(violations) == 0 {
-		v.errors = append(v.errors, locate(d, "", detail))
-	}
-	for _, violation := range violations {
-		_, pointer, _ := splitOperationPointer(violation.Field)
+	for _, violation := range p.Errors {
 		if strings.HasSuffix(violation.Message, " does not exist") { // a server may have it
 			violation.Message += " in the files"
 		}
-		v.errors = append(v.errors, locate(d, pointer, violation.Message))
+		v.errors = append(v.errors, violation.String())
 	}
 }
 
@@ -193,7 +151,7 @@ func (v *validator) refuseOrphans(first documents.Document, missing intent.Path)
 	isBelow := func(d documents.Document) bool { return d.Path.IsWithin(missing) }
 	for _, d := range append([]documents.Document{first}, v.docs...) {
 		if isBelow(d) {
-			v.refused, v.errors = append(v.refused, d), append(v.errors, d.Place.DocumentStart()+": "+message)
+			v.refused, v.errors = append(v.refused, d), append(v.errors, d.Place.DocumentStart().String()+": "+message)
 		}
 	}
 	v.docs = slices.DeleteFunc(v.docs, isBelow)
@@ -254,7 +212,7 @@ func (v *validator) addWarnings(ctx context.Context, assumed *assumptions) error
 				pointer, advice = "/spec/app", suggest(app, placed, "")
 			}
 		}
-		place, _ := d.Place.Locate(pointer)
+		place := d.Place.Violation(pointer, "").Position.String()
 		v.warnings = append(v.warnings, place+": "+name+": "+w.Message+advice)
 	}
 	return nil
@@ -266,7 +224,7 @@ func (v *validator) checkAccounts(d documents.Document, group *intent.GroupSpec)
 	placed := placedApps(group)
 	for app := range group.ServiceAccounts {
 		if !slices.Contains(placed, app) {
-			v.warnings = append(v.warnings, locate(d, "/spec/serviceAccounts/"+app, "no placement has this app"+suggest(app, placed, "")))
+			v.warnings = append(v.warnings, d.Place.Violation("/spec/serviceAccounts/"+app, "no placement has this app"+suggest(app, placed, "")).String())
 		}
 	}
 }
@@ -297,10 +255,4 @@ func suggest(name string, known []string, otherwise string) string {
 		return "; did you mean " + similar[0] + "?"
 	}
 	return otherwise
-}
-
-// locate puts the place and the name of a field before a message.
-func locate(d documents.Document, pointer, message string) string {
-	place, name := d.Place.Locate(pointer)
-	return place + ": " + cmp.Or(name, document.Name(d.Path)) + ": " + message
 }

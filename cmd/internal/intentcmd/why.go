@@ -32,7 +32,7 @@ Exit codes, besides those of every command:
   81 The answer is unknown.`
 
 func newWhy(conn *cli.Connection) *cobra.Command {
-	format, resolver := cli.FormatTable, cli.NewResolver(conn, cli.DeletedAsLastResort)
+	format, resolver := cli.FormatTable, cli.NewResolver(conn, response.DeletedAsLastResort)
 	var q client.Question
 	var listsCallers bool
 	cmd := &cobra.Command{
@@ -111,11 +111,11 @@ func resolveQuestion(ctx context.Context, resolver *cli.Resolver, q *client.Ques
 		q.Cluster = cluster.ClusterName()
 	}
 	service, err := resolver.Find(ctx, resolver.Reference(intent.KindService, q.Service))
-	if errors.As(err, new(*cli.AbsentError)) {
+	if client.IsNotFound(err) {
 		if strings.Contains(q.Service, ".") && !strings.Contains(q.Service, "/") && q.Client != "" {
 			return nil
 		}
-		if external, other := resolver.Find(ctx, resolver.Reference(intent.KindExternalService, q.Service)); !errors.As(other, new(*cli.AbsentError)) {
+		if external, other := resolver.Find(ctx, resolver.Reference(intent.KindExternalService, q.Service)); !client.IsNotFound(other) {
 			service, err = external, other
 		}
 	}

@@ -16,7 +16,10 @@ func (r *Request) Authorize(st *state.State) error {
 	if r.Route.Public {
 		return nil
 	}
-	needed := r.routeRequirement()
+	return r.require(st, r.routeRequirement())
+}
+
+func (r *Request) require(st *state.State, needed intent.RoleRequirement) error {
 	r.required = []intent.RoleRequirement{needed}
 	if r.Caller.HasRole(st, needed) {
 		return nil
@@ -30,11 +33,7 @@ func (r *Request) Authorize(st *state.State) error {
 
 // RequireAdmin refuses the request unless the caller is an admin, whatever its route allows.
 func (r *Request) RequireAdmin() error {
-	needed := intent.RoleRequirement{Roles: []intent.Role{intent.Admin}}
-	if r.required = []intent.RoleRequirement{needed}; !r.Caller.HasRole(r.State, needed) {
-		return intent.MissingRole(r.Caller.Name, needed)
-	}
-	return nil
+	return r.require(r.State, intent.RoleRequirement{Roles: []intent.Role{intent.Admin}})
 }
 
 // routeRequirement returns the roles that allow the request, for the project or cluster
@@ -43,6 +42,12 @@ func (r *Request) routeRequirement() intent.RoleRequirement {
 	needed := intent.RoleRequirement{Roles: r.allowedRoles(r.Route.Method, r.Route.Template), Project: r.params.ByName("project")}
 	if cluster := r.params.ByName("cluster"); cluster != "" {
 		needed.Cluster = r.params.ByName("provider") + "/" + cluster
+	}
+	if r.params.ByName("objectName") != "" {
+		reference, _ := r.Reference() // the handler reports a wrong name
+		if p, _ := reference.Path(); p != "" {
+			return intent.RequireRole(needed.Roles, p)
+		}
 	}
 	return needed
 }
@@ -95,18 +100,34 @@ func (r *Request) roleRequirement(method string, p intent.Path) intent.RoleRequi
 	return intent.RequireRole(r.allowedRoles(method, template), p)
 }
 
+// RoleFor returns the roles that allow an operation.
+func (r *Request) RoleFor(op intent.Op) intent.RoleRequirement {
+	needed := r.roleRequirement(string(op.Method), op.Path)
+	// A state can make an object older than those of others. Editors have the routes of a project
+	// only for EMCO's form, which stores nothing.
+	if op.State != nil || op.Path.Kind() == intent.KindProject {
+		needed.Roles = []intent.Role{intent.Admin}
+	}
+	return needed
+}
+
+// AuthorizeObject rejects the request unless the caller may use a method on an object. A write that follows
+// requires the same roles.
+func (r *Request) AuthorizeObject(method string, p intent.Path) error {
+	needed := r.roleRequirement(method, p)
+	if method != http.MethodGet {
+		needed = r.RoleFor(intent.Op{Method: intent.Method(method), Path: p})
+	}
+	return r.require(r.State, needed)
+}
+
 // AuthorizeOps refuses a transaction if the caller could not send each operation as
 // a request of its own.
 func (r *Request) AuthorizeOps(ops []intent.Op) error {
 	var violations []field.Violation
 	r.required = nil
 	for i, op := range ops {
-		needed := r.roleRequirement(string(op.Method), op.Path)
-		// A state can make an object older than those of others. Editors have the routes of a project
-		// only for EMCO's form, which stores nothing.
-		if op.State != nil || op.Path.Kind() == intent.KindProject {
-			needed.Roles = []intent.Role{intent.Admin}
-		}
+		needed := r.RoleFor(op)
 		r.required = append(r.required, needed)
 		if !r.Caller.HasRole(r.State, needed) {
 			violations = append(violations, field.Violation{Field: "/operations/" + strconv.Itoa(i) + "/path", Message: r.Caller.Name + " may not " + string(op.Method) + " " + string(op.Path)})

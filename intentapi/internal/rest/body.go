@@ -36,13 +36,13 @@ func (r *Request) ReadBody() (any, error) {
 	}
 	decode := manifest.DecodeJSON
 	if isYAML {
-		decode = r.decodeYAML
+		decode = r.DecodeYAML
 	}
-	return DecodeBody(data, decode, r.server.MaxBody)
+	return decodeBody(data, decode, r.server.MaxBody)
 }
 
-// DecodeBody decodes a body of at most limit bytes. Its errors are problems of status 400 and 413.
-func DecodeBody(data []byte, decode func([]byte) (any, error), limit int64) (any, error) {
+// decodeBody decodes a body of at most limit bytes. Its errors are problems of status 400 and 413.
+func decodeBody(data []byte, decode func([]byte) (any, error), limit int64) (any, error) {
 	if int64(len(data)) > limit {
 		return nil, bodyTooLarge(limit)
 	}
@@ -87,8 +87,8 @@ func (r *Request) ReadForm(schema string) (map[string]any, error) {
 	return body.(map[string]any), nil
 }
 
-// decodeYAML reads a body of one YAML document.
-func (r *Request) decodeYAML(data []byte) (any, error) {
+// DecodeYAML reads a body of one YAML document.
+func (r *Request) DecodeYAML(data []byte) (any, error) {
 	documents, err := manifest.SplitYAML(data)
 	switch {
 	case err != nil:
@@ -96,7 +96,7 @@ func (r *Request) decodeYAML(data []byte) (any, error) {
 	case len(documents) == 0:
 		return nil, errors.New("is empty")
 	case len(documents) > 1:
-		return nil, errors.New("has more than one YAML document: send one object in a request, or several in a transaction")
+		return nil, errors.New("has more than one YAML document: send one object in a request, or use POST /v2/apply")
 	}
 	return manifest.DecodeYAML(documents[0], r.server.MaxBody)
 }

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/problem"
@@ -15,6 +16,19 @@ import (
 
 // Path returns the path of the object in the request's URL.
 func (r *Request) Path() (intent.Path, error) { return r.FillPath(r.Route.Kind.Template()) }
+
+// Reference returns the kind and the name in a short path, with the project and the group in the query.
+func (r *Request) Reference() (document.Reference, error) {
+	noun, err := document.ParseNoun(field.Clip(r.params.ByName("kind")))
+	switch {
+	case err != nil:
+		return document.Reference{}, problem.New(http.StatusNotFound, err.Error())
+	case !slices.Contains(intent.Kinds, noun.Kind):
+		return document.Reference{}, problem.New(http.StatusNotFound, "this path does not serve "+noun.Plural+": see /docs for their paths")
+	}
+	name := strings.TrimPrefix(r.params.ByName("objectName"), "/")
+	return document.Reference{Kind: noun.Kind, Name: name, Project: r.query.Get("project"), Group: r.query.Get("group")}, nil
+}
 
 // Collection returns the path of the collection in the request's URL, without a
 // slash at the end.

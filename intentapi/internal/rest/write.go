@@ -7,6 +7,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/intentapi/pipeline"
 	"github.com/meshwright/meshwright/internal/rules"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // Submit sends a write of the caller through a pipeline, and records it for the audit log.
@@ -39,3 +40,9 @@ func (r *Request) RecordOutcome(revision intent.Revision, err error) error {
 
 // CommandTime returns the current time, as precisely as the store keeps it.
 func (r *Request) CommandTime() time.Time { return r.server.Now().UTC().Truncate(time.Millisecond) }
+
+// HasReceipt reports whether the caller has already used an idempotency key.
+func (r *Request) HasReceipt(st *state.State, key string) bool {
+	_, ok := st.Receipt(r.tenant, key)
+	return ok
+}

@@ -1,12 +1,15 @@
-package documents
+package input
 
 import (
 	"encoding/json"
 	"errors"
 	"fmt"
 
+	"go.yaml.in/yaml/v3"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/intentapi/documents"
 	"github.com/meshwright/meshwright/internal/manifest"
 )
 
@@ -20,13 +23,13 @@ func ReadManifests(in Input) ([]unstructured.Unstructured, []Omission, error) {
 	var out []unstructured.Unstructured
 	var errs []error
 	for _, f := range files {
-		nodes, err := splitStream(f.data)
+		nodes, err := manifest.SplitObjects(f.Data)
 		if err != nil {
-			errs = append(errs, fmt.Errorf("%s: %w", f.name, err))
+			errs = append(errs, fmt.Errorf("%s: %w", f.Name, err))
 		}
 		for i, node := range nodes {
-			place := Place{file: f.name, index: i + 1, node: node}
-			object, err := readManifest(place)
+			place := field.Position{File: f.Name, Line: node.Line, Document: i + 1}
+			object, err := readManifest(node)
 			if err != nil {
 				errs = append(errs, fmt.Errorf("%s: %w", place, err))
 				continue
@@ -37,8 +40,8 @@ func ReadManifests(in Input) ([]unstructured.Unstructured, []Omission, error) {
 	return out, omissions, errors.Join(errs...)
 }
 
-func readManifest(place Place) (out unstructured.Unstructured, err error) {
-	value, err := manifest.DecodeYAML(place.node, maxBytes)
+func readManifest(node *yaml.Node) (out unstructured.Unstructured, err error) {
+	value, err := manifest.DecodeYAML(node, documents.MaxDocumentBytes)
 	if err != nil {
 		return out, err
 	}

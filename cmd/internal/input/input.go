@@ -1,4 +1,5 @@
-package documents
+// Package input reads the files and directories that a command line names.
+package input
 
 import (
 	"fmt"
@@ -9,6 +10,9 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/meshwright/meshwright/api/document"
+	"github.com/meshwright/meshwright/intentapi/documents"
 )
 
 // Input names the files that a command reads.
@@ -31,9 +35,19 @@ var (
 	manifestKey = regexp.MustCompile(`(?m)(^|[{,])[\s-]*["']?apiVersion["']?\s*:`)
 )
 
+// ReadDocuments reads the files of documents. With a file of values, they are templates.
+func ReadDocuments(in Input, valuesFile string) ([]document.File, []Omission, error) {
+	files, omissions, err := in.read(documentKey)
+	if err == nil && valuesFile != "" {
+		files = slices.DeleteFunc(files, func(f document.File) bool { return filepath.Clean(f.Name) == filepath.Clean(valuesFile) })
+		files, err = executeTemplates(files, valuesFile)
+	}
+	return files, omissions, err
+}
+
 // read reads the files in the order of the names, and those of a directory in lexical order.
 // The omissions are the other entries of the directories in which the key occurs.
-func (in Input) read(key *regexp.Regexp) ([]file, []Omission, error) {
+func (in Input) read(key *regexp.Regexp) ([]document.File, []Omission, error) {
 	s := scanner{isRecursive: in.IsRecursive, key: key, visited: map[string]bool{}}
 	for _, name := range in.Names {
 		if name == "-" {
@@ -41,7 +55,7 @@ func (in Input) read(key *regexp.Regexp) ([]file, []Omission, error) {
 			if err != nil {
 				return nil, nil, fmt.Errorf("read standard input: %w", err)
 			}
-			s.files = append(s.files, file{name: "(stdin)", data: data})
+			s.files = append(s.files, document.File{Name: "(stdin)", Data: data})
 		} else if err := s.readPath(name); err != nil {
 			return nil, nil, err
 		}
@@ -56,7 +70,7 @@ type scanner struct {
 	isRecursive bool
 	key         *regexp.Regexp
 	visited     map[string]bool // files and directories, by their paths without links
-	files       []file
+	files       []document.File
 	omissions   []Omission
 }
 
@@ -98,7 +112,7 @@ func (s *scanner) readPath(path string) error {
 func (s *scanner) readFile(path string) error {
 	s.visit(path)
 	data, err := os.ReadFile(path)
-	s.files = append(s.files, file{name: path, data: data})
+	s.files = append(s.files, document.File{Name: path, Data: data})
 	return err
 }
 
@@ -179,6 +193,6 @@ func (s *scanner) mayHoldDocuments(path string) bool {
 		return true
 	}
 	defer f.Close()
-	start, err := io.ReadAll(io.LimitReader(f, maxBytes))
+	start, err := io.ReadAll(io.LimitReader(f, documents.MaxDocumentBytes))
 	return err != nil || s.key.Match(start)
 }

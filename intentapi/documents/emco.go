@@ -7,13 +7,14 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/intentapi/emco"
 )
 
 // addEMCO adds a document of EMCO's emcoctl: resourceContext.anchor is the path of
 // the collection without /v2. It skips documents for which Meshwright has no resource.
-func (d *Documents) addEMCO(place Place, fields map[string]any) error {
+func (d *parser) addEMCO(place Place, fields map[string]any) error {
 	if v := fields["version"]; v != "emco/v2" {
 		return fmt.Errorf("version is %v: a document with a resourceContext must have emco/v2", v)
 	}
@@ -31,7 +32,6 @@ func (d *Documents) addEMCO(place Place, fields map[string]any) error {
 		return d.addPart(place, part, metadata, fields)
 	}
 	if emco.IsImplied(anchor) {
-		d.Implied++
 		return nil
 	}
 	if !IsObject(anchor) && !IsCollection(anchor) {
@@ -68,22 +68,21 @@ func isEMCOConfig(fields map[string]any) bool {
 }
 
 // skipBelow skips the objects below those that are skipped.
-func (d *Documents) skipBelow() {
-	for _, s := range slices.Clone(d.Skipped) {
-		if s.path == "" {
-			continue
-		}
-		d.Objects = slices.DeleteFunc(d.Objects, func(o Document) bool {
-			isBelow := o.Path.IsWithin(s.path)
-			if isBelow {
-				d.Skipped = append(d.Skipped, Skipped{Place: o.Place, Subject: strings.TrimPrefix(string(o.Path), "/v2/"), Reason: s.path.Name() + " is skipped, too"})
-			}
-			return isBelow
-		})
+func (d *parser) skipBelow() {
+	isSkipped := map[intent.Path]bool{}
+	for _, s := range d.Skipped {
+		isSkipped[s.path] = s.path != ""
 	}
+	d.Objects = slices.DeleteFunc(d.Objects, func(o Document) bool {
+		service := o.Path.Service()
+		if isSkipped[service] {
+			d.Skipped = append(d.Skipped, Skipped{Place: o.Place, Subject: document.Name(o.Path), Reason: service.Name() + " is skipped, too"})
+		}
+		return isSkipped[service]
+	})
 }
 
-func (d *Documents) skip(place Place, anchor string, metadata map[string]any, reason string) {
+func (d *parser) skip(place Place, anchor string, metadata map[string]any, reason string) {
 	subject := strings.TrimPrefix(anchor, "/v2/")
 	if name, err := nameOf(metadata); err == nil && name != "" {
 		subject += " " + name
@@ -92,7 +91,7 @@ func (d *Documents) skip(place Place, anchor string, metadata map[string]any, re
 }
 
 // addPart adds a document that describes a part of an object.
-func (d *Documents) addPart(place Place, part emco.Part, metadata, fields map[string]any) error {
+func (d *parser) addPart(place Place, part emco.Part, metadata, fields map[string]any) error {
 	if part.Collection == emco.KeyValues {
 		return d.addKeyValues(place, part, metadata, fields["spec"])
 	}
@@ -121,7 +120,7 @@ func (d *Documents) addPart(place Place, part emco.Part, metadata, fields map[st
 
 // addKeyValues adds the key-value pairs of a cluster. It keeps the pairs that
 // describe an Istio gateway.
-func (d *Documents) addKeyValues(place Place, part emco.Part, metadata map[string]any, spec any) error {
+func (d *parser) addKeyValues(place Place, part emco.Part, metadata map[string]any, spec any) error {
 	fields, _ := spec.(map[string]any)
 	list, ok := fields["kv"].([]any)
 	if !ok {

@@ -1,8 +1,7 @@
-// Package documents reads the files that describe objects: Meshwright's own, and
-// those of EMCO's emcoctl. A file is a YAML stream or JSON, and may be a template.
+// Package documents parses streams of documents: Meshwright's own, and those of EMCO's emcoctl.
 //
-// Each document becomes the paths and bodies of REST objects, which keep their places
-// in the file, so that a rejection can name the line.
+// Each document becomes the paths and bodies of stored objects. These keep their places in the stream,
+// so that an error can name the line and the field. See docs/design/documents.md.
 package documents
 
 import (
@@ -11,38 +10,37 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"path/filepath"
+	"net/http"
 	"slices"
+	"strconv"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/internal/manifest"
 )
 
-// Documents is the content of the files of one command.
+// Documents is the content of the files of one request.
 type Documents struct {
-	Objects []Document
+	Objects []Document // parents first, and otherwise in the order of the files
 	Skipped []Skipped
-	Implied int // documents of EMCO that need no object, because others say the same
 
-	Omissions  []Omission
-	EmptyFiles []string // have not even a comment
+	emptyFiles []string // contain not even a comment
 }
 
 // CheckComplete returns an error if the input may describe more objects than Objects has.
 // A prune would delete these objects.
 func (d Documents) CheckComplete() error {
-	if len(d.Omissions) > 0 {
-		return fmt.Errorf("%s is skipped, and may describe objects: %s", d.Omissions[0].Path, d.Omissions[0].Reason)
-	}
-	if len(d.EmptyFiles) > 0 {
-		return fmt.Errorf("%s is empty, as after a failed command: remove it, or write a comment into it", d.EmptyFiles[0])
+	if len(d.emptyFiles) > 0 {
+		return fmt.Errorf("%s is empty, as after a failed command: remove it, or write a comment into it", d.emptyFiles[0])
 	}
 	for _, s := range d.Skipped {
 		if s.path != "" {
-			return fmt.Errorf("%s is skipped, and describes %s: correct or remove the document", s.Place, s.path)
+			return fmt.Errorf("%s is skipped, and describes %s: correct or remove the document", s.Place, document.Name(s.path))
 		}
 	}
 	if len(d.Objects) == 0 {
@@ -57,7 +55,7 @@ type Document struct {
 	Path   intent.Path
 	Part   string          // the suffix of Path that names a part of the object
 	Body   json.RawMessage // metadata and spec
-	State  json.RawMessage // the server-assigned state of an exported object, or nil
+	State  any             // the server-assigned state of an exported object, or nil
 	Place  Place
 
 	IsWhole   bool // stored objects within it that no document describes are to be deleted
@@ -84,83 +82,108 @@ type Skipped struct {
 	path intent.Path // of an object that others may be below, or ""
 }
 
-// Read reads the documents of an input. With a file of values the files
-// are templates. The error names everything that is wrong, each with its place. It comes with the documents
-// that could be parsed.
-func Read(in Input, valuesFile string) (Documents, error) {
-	files, omissions, err := in.read(documentKey)
-	if err != nil {
+// Violation says which document is skipped, and why.
+func (s Skipped) Violation() field.Violation { return s.Place.Violation("", s.Subject+": "+s.Reason) }
+
+// Parse parses files within some limits. The error is a [problem.Problem] with status 400 or 413. With status 400
+// it lists the mistakes with their places, and Parse also returns the documents without mistakes.
+func Parse(files []document.File, limits Limits) (Documents, error) {
+	if err := limits.checkSyntax(files); err != nil {
 		return Documents{}, err
 	}
-	files = slices.DeleteFunc(files, func(f file) bool { return valuesFile != "" && filepath.Clean(f.name) == filepath.Clean(valuesFile) })
-	var emptyFiles []string
+	p := parser{left: maxExpansion * limits.Bytes, described: map[intent.Path]Place{}}
+	count := 0
 	for _, f := range files {
-		if len(bytes.TrimSpace(f.data)) == 0 {
-			emptyFiles = append(emptyFiles, f.name)
+		if len(bytes.TrimSpace(f.Data)) == 0 {
+			p.emptyFiles = append(p.emptyFiles, f.Name)
 		}
-	}
-	if valuesFile != "" {
-		if files, err = executeTemplates(files, valuesFile); err != nil {
-			return Documents{}, err
-		}
-	}
-	docs, err := parseFiles(files)
-	if err == nil && len(docs.Objects)+len(docs.Skipped)+docs.Implied == 0 {
-		err = fmt.Errorf("%s: there is no document in it", strings.Join(in.Names, ", "))
-	}
-	docs.Omissions, docs.EmptyFiles = omissions, emptyFiles
-	return docs, err
-}
-
-// parseFiles parses every document of the files.
-func parseFiles(files []file) (Documents, error) {
-	var docs Documents
-	var errs []error
-	for _, f := range files {
-		nodes, err := splitStream(f.data)
+		nodes, err := manifest.SplitObjects(f.Data)
 		if err != nil {
-			errs = append(errs, fmt.Errorf("%s: %w", f.name, err))
-			continue
+			p.violations = append(p.violations, field.Violation{Position: field.Position{File: f.Name}, Message: err.Error()})
 		}
-		for i, node := range nodes {
-			place := Place{file: f.name, index: i + 1, node: node}
-			if err := docs.add(place); err != nil {
-				errs = append(errs, err)
+		for i := 0; i < len(nodes) && len(p.violations) < document.MaxViolations; i++ {
+			p.add(Place{file: f.Name, index: i + 1, node: nodes[i]})
+			if p.left < 0 || len(p.Objects)+len(p.Skipped) > limits.Objects {
+				return Documents{}, limits.Exceeded()
 			}
 		}
+		count += len(nodes)
 	}
-	first := map[intent.Path]Place{}
-	for _, d := range docs.Objects {
-		if d.Action != Put {
-			continue
-		}
-		if place, isRepeated := first[d.Path]; isRepeated {
-			errs = append(errs, fmt.Errorf("%s: %s is already described at %s", d.Place, d.Path, place))
-			continue
-		}
-		first[d.Path] = d.Place
+
+	p.skipBelow()
+	SortParentsFirst(p.Objects)
+	switch {
+	case len(p.violations) > 0:
+		return p.Documents, problem.New(http.StatusBadRequest, "the documents are invalid", p.violations...)
+	case count == 0:
+		return p.Documents, problem.New(http.StatusBadRequest, "the input contains no document")
 	}
-	docs.skipBelow()
-	return docs, errors.Join(errs...)
+	return p.Documents, nil
 }
 
-// add parses one document. The error names its place.
-func (d *Documents) add(place Place) error {
-	fields, err := decodeFields(place.node)
-	if err == nil && isShort(fields) {
-		return d.addShort(place, fields)
+// SortParentsFirst sorts objects into the order in which they can be created. Parts follow all whole objects.
+func SortParentsFirst(objects []Document) {
+	rank := func(d Document) int {
+		depth := strings.Count(string(d.Path), "/")
+		if d.Part != "" {
+			return depth + 100
+		}
+		return depth
 	}
-	if err == nil {
+	slices.SortStableFunc(objects, func(a, b Document) int { return rank(a) - rank(b) })
+}
+
+// parser collects the results of [Parse].
+type parser struct {
+	Documents
+	violations []field.Violation
+	described  map[intent.Path]Place
+	left       int64 // see [parser.spend]
+}
+
+func (d *parser) reject(place Place, pointer, message string) {
+	if len(d.violations) < document.MaxViolations {
+		d.violations = append(d.violations, place.Violation(pointer, message))
+	}
+}
+
+// add parses one document.
+func (d *parser) add(place Place) {
+	fields, err := decodeFields(place.node)
+	switch {
+	case err != nil || !d.spend(fields):
+	case fields["anchor"] == nil && (fields["apiVersion"] != nil || fields["kind"] != nil):
+		err = d.addShort(place, fields)
+	default:
 		err = d.addLong(place, fields)
 	}
 	if err != nil {
-		return fmt.Errorf("%s: %w", place, err)
+		d.reject(place, "", err.Error())
+	}
+}
+
+// addShort adds the objects of a document with apiVersion and kind.
+func (d *parser) addShort(place Place, fields map[string]any) error {
+	objects, violations := document.Decode(fields)
+	for _, v := range violations {
+		d.reject(place, v.Field, v.Message)
+	}
+	for _, o := range objects {
+		place.source, place.defaults = o.Source, o.Defaults
+		doc := Document{Action: Put, Path: o.Path, IsWhole: o.IsWhole, IsImplied: o.IsImplied, Place: place}
+		if o.IsImplied {
+			doc.Action = CreateIfAbsent
+		}
+		doc.State = o.State
+		if err := d.addObject(doc, o.Metadata, o.Spec); err != nil {
+			return err
+		}
 	}
 	return nil
 }
 
 // addLong parses a document that has a REST path, of Meshwright or of EMCO.
-func (d *Documents) addLong(place Place, fields map[string]any) error {
+func (d *parser) addLong(place Place, fields map[string]any) error {
 	if _, ok := fields["resourceContext"]; ok {
 		return d.addEMCO(place, fields)
 	}
@@ -190,18 +213,13 @@ func (d *Documents) addLong(place Place, fields map[string]any) error {
 	if err != nil {
 		return err
 	}
-	doc := Document{Action: Put, Path: path, Place: place}
-	if state := fields["state"]; state != nil {
-		if doc.State, err = json.Marshal(state); err != nil {
-			return fmt.Errorf("state can't be written as JSON: %w", err)
-		}
-	}
+	doc := Document{Action: Put, Path: path, State: fields["state"], Place: place}
 	return d.addObject(doc, metadata, fields["spec"])
 }
 
 // addResourceList adds an Istio resource for each item of a List, which is how kubectl
 // get prints several objects. Its name is made of the item's kind and name.
-func (d *Documents) addResourceList(place Place, anchor string, metadata, spec map[string]any, list any) error {
+func (d *parser) addResourceList(place Place, anchor string, metadata, spec map[string]any, list any) error {
 	items, ok := list.([]any)
 	if !ok {
 		return errors.New("spec.resource.items must be a list of objects")
@@ -220,7 +238,9 @@ func (d *Documents) addResourceList(place Place, anchor string, metadata, spec m
 		if err != nil {
 			return err
 		}
-		place.resource = fmt.Sprintf("/spec/resource/items/%d", i)
+		place.source = func(pointer string) string {
+			return strings.Replace(pointer, "/spec/resource", "/spec/resource/items/"+strconv.Itoa(i), 1)
+		}
 		if err := d.addObject(Document{Action: Put, Path: path, Place: place}, itemMetadata, itemSpec); err != nil {
 			return err
 		}
@@ -229,24 +249,35 @@ func (d *Documents) addResourceList(place Place, anchor string, metadata, spec m
 }
 
 // addObject adds a document with its body. The object has the name of its path.
-func (d *Documents) addObject(doc Document, metadata map[string]any, spec any) error {
+func (d *parser) addObject(doc Document, metadata map[string]any, spec any) error {
 	if spec == nil {
 		spec = map[string]any{}
 	}
 	if doc.Part == "" {
 		metadata["name"] = doc.Path.Name()
 	}
+	if !d.spend(metadata) || !d.spend(spec) {
+		return manifest.ErrTooLarge
+	}
+	if doc.Action == Put {
+		if first, isRepeated := d.described[doc.Path]; isRepeated {
+			d.reject(doc.Place, "", fmt.Sprintf("%s is already described at %s", document.Name(doc.Path), first))
+			return nil
+		}
+		d.described[doc.Path] = doc.Place
+	}
+
 	body, err := json.Marshal(map[string]any{"metadata": metadata, "spec": spec})
 	if err != nil {
 		return fmt.Errorf("can't be written as JSON: %w", err)
+	}
+	if len(body) > MaxDocumentBytes {
+		return manifest.ErrTooLarge
 	}
 	doc.Body = body
 	d.Objects = append(d.Objects, doc)
 	return nil
 }
-
-// maxBytes bounds one document: the server takes no larger body.
-const maxBytes = 1 << 20
 
 // decodeFields returns the fields of a document, without those that a Kubernetes
 // API server adds to an object.
@@ -254,7 +285,7 @@ func decodeFields(node *yaml.Node) (map[string]any, error) {
 	if node.Kind != yaml.MappingNode {
 		return nil, errors.New("is not an object with apiVersion, kind, metadata and spec")
 	}
-	value, err := manifest.DecodeYAML(node, maxBytes)
+	value, err := manifest.DecodeYAML(node, MaxDocumentBytes)
 	if err != nil {
 		return nil, err
 	}

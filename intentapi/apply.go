@@ -1,0 +1,241 @@
+package intentapi
+
+import (
+	"cmp"
+	"net/http"
+	"slices"
+
+	"github.com/meshwright/meshwright/api/document"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/api/problem"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/intentapi/documents"
+	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/intentapi/pipeline"
+	"github.com/meshwright/meshwright/internal/rules"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// applyDocuments creates or replaces the objects that the documents in the body describe, in one transaction.
+func applyDocuments(r *request) (*rest.Response, error) {
+	set, prune, err := r.setParameters()
+	if err != nil {
+		return nil, err
+	}
+	docs, options, err := r.readDocuments()
+	if err != nil {
+		return nil, err
+	}
+	if err := docs.CheckComplete(); prune && err != nil {
+		return nil, problem.New(http.StatusBadRequest, "can't prune, because "+err.Error())
+	}
+	change, err := NewChangeSet(docs.Objects, set, r.readableIn(r.State))
+	if err != nil {
+		return nil, err
+	}
+	if err := r.authorizeEntries(change.entries); err != nil {
+		return nil, err
+	}
+
+	options.Replaced = change.replaced()
+	done, err := r.commitDocuments(func(st *state.State) (rules.Command, error) {
+		command, err := change.Operations(st)
+		if prune {
+			deletions, kept := pruneSet(st, change, r.canExport)
+			command.Ops, change.Warnings = append(command.Ops, deletions...), append(change.Warnings, kept...)
+		}
+		return command, err
+	}, options)
+	if _, err := change.Locate(err); err != nil {
+		return nil, err
+	}
+	done.Warnings = slices.Concat(skipWarnings(docs), done.Warnings, change.Warnings)
+	return done.documentResponse(), nil
+}
+
+func (r *request) setParameters() (set string, prune bool, err error) {
+	set = r.Gin.Query("set")
+	if message := field.CheckLabelValue(set); message != "" {
+		return "", false, rest.InvalidParameter("set", message)
+	}
+	prune, err = r.BoolParameter("prune")
+	if prune && set == "" {
+		return "", false, rest.InvalidParameter("prune", "requires set: it deletes the objects that only earlier documents of the same set described")
+	}
+	return set, prune, err
+}
+
+// deleteDocuments deletes the objects that the documents in the body describe, in one transaction.
+func deleteDocuments(r *request) (*rest.Response, error) {
+	docs, options, err := r.readDocuments()
+	if err != nil {
+		return nil, err
+	}
+	return r.deleteObjects(docs, options, "")
+}
+
+// deleteDocument deletes the object that the URL names, with the entries of its document.
+func deleteDocument(r *request) (*rest.Response, error) {
+	p, err := r.namedObject(http.MethodDelete, response.WithoutDeleted)
+	if err != nil {
+		return nil, err
+	}
+	options, err := r.documentOptions(nil)
+	if err != nil {
+		return nil, err
+	}
+	return r.deleteObjects(documents.Documents{Objects: []documents.Document{{Path: p, IsWhole: hasEntries(p)}}}, options, p)
+}
+
+// deleteObjects deletes objects, children first. If-Match applies to the document of named.
+func (r *request) deleteObjects(docs documents.Documents, options pipeline.Options, named intent.Path) (*rest.Response, error) {
+	cascade, err := r.BoolParameter("cascade")
+	if err != nil {
+		return nil, err
+	}
+	ignoreAbsent, err := r.BoolParameter("ignoreAbsent")
+	if err != nil {
+		return nil, err
+	}
+	var entries []changeEntry
+	isListed := map[intent.Path]bool{}
+	for _, d := range docs.Objects {
+		// Parts are deleted with their object. An implied traffic group may contain other intents, unless its group is deleted too.
+		isKept := d.Part != "" || d.IsImplied && !isListed[d.Path.Parent()]
+		if !isKept && !isListed[d.Path] {
+			isListed[d.Path] = true
+			entries = append(entries, changeEntry{Document: &d, op: intent.Op{Method: intent.Delete, Path: d.Path, Cascade: cascade || d.IsWhole}})
+		}
+	}
+	if err := r.authorizeEntries(entries); err != nil {
+		return nil, err
+	}
+
+	var sources []*documents.Document
+	options.Consent = impliedConsent
+	done, err := r.commitDocuments(func(st *state.State) (rules.Command, error) {
+		var ops []intent.Op
+		var pending map[intent.Path]*intent.Object
+		if ignoreAbsent {
+			pending = pendingObjects(st)
+		}
+		sources = nil
+		for _, e := range slices.Backward(entries) {
+			if !ignoreAbsent || cmp.Or(st.Get(e.Path), pending[e.Path]) != nil {
+				ops, sources = append(ops, e.op), append(sources, e.Document)
+			}
+		}
+		return pipeline.Transaction(ops...), r.checkDocumentVersion(st, named)
+	}, options)
+	if _, err := locateRejection(err, sources); err != nil {
+		return nil, err
+	}
+	done.Warnings = append(skipWarnings(docs), done.Warnings...)
+	return done.documentResponse(), nil
+}
+
+// readDocuments parses the documents in the body, and returns the options for writing them.
+func (r *request) readDocuments() (docs documents.Documents, options pipeline.Options, err error) {
+	if r.Gin.GetHeader("If-Match")+r.Gin.GetHeader("If-None-Match") != "" {
+		return docs, options, problem.New(http.StatusBadRequest, "this path takes no conditions: send If-Match to /v2/documents/KIND/NAME")
+	}
+	isStrict, err := r.BoolParameter("strict")
+	if err != nil {
+		return docs, options, err
+	}
+	files, err := r.ReadFiles()
+	if err != nil {
+		return docs, options, err
+	}
+	if docs, err = documents.Parse(files, r.DocumentLimits()); err != nil {
+		return docs, options, err
+	}
+	if isStrict && len(docs.Skipped) > 0 {
+		rejection := problem.New(http.StatusBadRequest, "some documents would be skipped, which strict mode does not allow")
+		for _, s := range docs.Skipped {
+			rejection.Errors = append(rejection.Errors, s.Violation())
+		}
+		return docs, options, rejection
+	}
+	options, err = r.documentOptions(files)
+	return docs, options, err
+}
+
+func skipWarnings(docs documents.Documents) (warnings []string) {
+	for _, s := range docs.Skipped {
+		warnings = append(warnings, "skipped "+s.Violation().String())
+	}
+	return warnings
+}
+
+// readableIn returns a function that looks up the objects which the caller may read. For any other object, an error
+// would reveal whether a fingerprint matches its private key.
+func (r *request) readableIn(st *state.State) func(intent.Path) *intent.Object {
+	return func(p intent.Path) *intent.Object {
+		if o := st.Get(p); o != nil && r.CanRead(p) {
+			return o
+		}
+		return nil
+	}
+}
+
+// authorizeEntries rejects the request unless the caller may write all entries. It must run before any other error can
+// reveal a stored object. The pipeline checks the roles again, also for the objects that it adds.
+func (r *request) authorizeEntries(entries []changeEntry) error {
+	var violations []field.Violation
+	for _, e := range entries {
+		isOptional := e.Action == documents.CreateIfAbsent && e.op.Method != intent.Delete
+		if isOptional || len(violations) == document.MaxViolations {
+			continue
+		}
+		if needed := r.RoleFor(e.op); !r.Caller.HasRole(r.State, needed) {
+			violations = append(violations, e.Place.Violation("", document.Name(e.Path)+": "+intent.MissingRole(r.Caller.Name, needed).Detail))
+		}
+	}
+	if len(violations) > 0 {
+		return problem.New(http.StatusForbidden, r.Caller.Name+" may not write all of these objects, so nothing was changed", violations...)
+	}
+	return nil
+}
+
+// documentOptions returns the options for a write of documents. Its Idempotency-Key stands for the whole request.
+func (r *request) documentOptions(body any) (pipeline.Options, error) {
+	options, err := r.updateOptions([]any{r.Route.Method, r.Gin.Request.URL.Path, r.Gin.Request.URL.Query(), body})
+	options.RoleFor = r.RoleFor
+	return options, err
+}
+
+// commitDocuments is like [request.commit], but does not compute the operations of a repeated request. They would
+// differ or fail, because the first request has changed the state.
+func (r *request) commitDocuments(operations pipeline.Operations, options pipeline.Options) (commitResult, error) {
+	return r.commit(func(st *state.State) (rules.Command, error) {
+		if key := options.IdempotencyKey; key != "" && !r.IsDryRun() && r.HasReceipt(st, key) {
+			return pipeline.Transaction(), nil
+		}
+		return operations(st)
+	}, options)
+}
+
+// documentResponse returns the response to a write of documents, with one result for each object.
+func (c *commitResult) documentResponse() *rest.Response {
+	if !c.isStored() {
+		return c.pendingResponse()
+	}
+	out := response.Transaction{Revision: c.Revision, Results: []response.OperationResult{}, Running: c.running, Warnings: c.Warnings}
+	if c.Repeated {
+		out.Warnings = append(out.Warnings, "a request with this Idempotency-Key was already carried out at revision "+c.Revision.String())
+		return &rest.Response{Status: http.StatusOK, Body: out, Revision: c.Revision}
+	}
+
+	indexOf := map[intent.Path]int{}
+	for i, op := range c.Command.Ops { // several operations may write parts of one object
+		if j, isListed := indexOf[op.Path]; !isListed {
+			indexOf[op.Path] = len(out.Results)
+			out.Results = append(out.Results, response.OperationResult{Name: document.Name(op.Path), Path: op.Path, Effect: c.Effects[i]})
+		} else if out.Results[j].Effect == intent.Unchanged {
+			out.Results[j].Effect = c.Effects[i]
+		}
+	}
+	return &rest.Response{Status: http.StatusOK, Body: out, Revision: c.Revision}
+}

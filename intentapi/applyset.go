@@ -1,0 +1,98 @@
+package intentapi
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/document"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/intentapi/documents"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// pendingObjects returns the objects that active rollouts write.
+func pendingObjects(st *state.State) map[intent.Path]*intent.Object {
+	pending := map[intent.Path]*intent.Object{}
+	for _, o := range st.ActiveRollouts() {
+		for _, op := range o.RolloutSpec().Ops {
+			if op.Object != nil {
+				pending[op.Path] = op.Object
+			}
+		}
+	}
+	return pending
+}
+
+// setOf returns the set to which an object belongs, or "". The object may be nil.
+func setOf(o *intent.Object) string {
+	if o == nil {
+		return ""
+	}
+	return o.Metadata.Labels[intent.SetLabel]
+}
+
+// checkSetOwnership rejects a write that would move an object from another set into set.
+func checkSetOwnership(st *state.State, written []*documents.Document, set string) error {
+	if set == "" {
+		return nil
+	}
+	pending := pendingObjects(st)
+	for i, d := range written {
+		other := setOf(cmp.Or(pending[d.Path], st.Get(d.Path)))
+		if d.Part == "" && other != "" && other != set {
+			return &intent.Error{Kind: intent.Conflict, Op: i, Path: d.Path, Detail: "it belongs to the set " + other + ": describe it in one set only, or apply it once without a set"}
+		}
+	}
+	return nil
+}
+
+// pruneSet returns operations that delete the members of a change's set which it does not describe. Objects that only
+// a rollout contains count too. A member stays if it contains an object that stays, and a warning says so.
+func pruneSet(st *state.State, c *ChangeSet, canRead func(intent.Path) bool) (ops []intent.Op, warnings []string) {
+	pending := pendingObjects(st)
+	isDescribed, isReplaced := map[intent.Path]bool{}, map[intent.Path]bool{}
+	for _, e := range c.entries {
+		isDescribed[e.Path], isReplaced[e.Path] = true, e.IsWhole
+	}
+
+	// Collect the members, and all objects that could keep a member from being deleted.
+	isCandidate := map[intent.Path]bool{}
+	paths := slices.Collect(maps.Keys(isDescribed))
+	for _, p := range slices.AppendSeq(slices.Collect(maps.Keys(pending)), st.Lookup(state.BySet, c.set)) {
+		if isDescribed[p] || !canRead(p) {
+			continue
+		}
+		paths = append(paths, p)
+		if setOf(cmp.Or(pending[p], st.Get(p))) == c.set {
+			isCandidate[p] = true
+			for child := range st.Children(p) {
+				paths = append(paths, child.Path)
+			}
+		}
+	}
+	slices.Sort(paths)
+	paths = slices.Compact(paths)
+	slices.SortStableFunc(paths, func(a, b intent.Path) int { return strings.Count(string(a), "/") - strings.Count(string(b), "/") })
+
+	keptFor := map[intent.Path]intent.Path{}
+	for _, p := range slices.Backward(paths) { // children first
+		switch {
+		case !isDescribed[p] && (isReplaced[p.Parent()] || isReplaced[p.Service()]):
+			continue // the pipeline deletes it
+		case !isCandidate[p] && p.Kind() == intent.KindGeneratorResult:
+			continue // it is deleted with its generator
+		case isCandidate[p] && keptFor[p] == "":
+			ops = append(ops, intent.Op{Method: intent.Delete, Path: p, Prune: true})
+			continue
+		case isCandidate[p]:
+			warnings = append(warnings, fmt.Sprintf("%s is not pruned, because it still contains %s", document.Name(p), document.Name(keptFor[p])))
+		}
+		for above := p.Parent(); above != ""; above = above.Parent() {
+			keptFor[above] = cmp.Or(keptFor[above], p)
+		}
+	}
+	return ops, warnings
+}

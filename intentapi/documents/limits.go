@@ -1,0 +1,74 @@
+package documents
+
+import (
+	"bytes"
+	"fmt"
+	"net/http"
+	"slices"
+
+	"github.com/meshwright/meshwright/api/document"
+	"github.com/meshwright/meshwright/api/problem"
+)
+
+// MaxDocumentBytes limits one document, and each object in it, as JSON.
+const MaxDocumentBytes = 1 << 20
+
+// Limits bounds the files of one request.
+type Limits struct {
+	Bytes   int64
+	Objects int // clients, access points and routes count as objects
+}
+
+// The limits for callers who may edit all projects, and for all other callers.
+var (
+	AdminLimits  = Limits{Bytes: 64 << 20, Objects: 200_000}
+	TenantLimits = Limits{Bytes: 4 << 20, Objects: 10_000}
+)
+
+const (
+	// valueBytes is the least size that a value counts as, because tiny values take much more memory than text.
+	valueBytes = 8
+	// maxExpansion limits the factor by which YAML aliases, shorthands and defaults enlarge the input.
+	maxExpansion = 4
+)
+
+// Exceeded returns the error for input that is too large.
+func (l Limits) Exceeded() error {
+	return problem.New(http.StatusRequestEntityTooLarge, fmt.Sprintf(
+		"the documents exceed the limit of %d MiB, %d values or %d objects for one request: apply them in several sets", l.Bytes>>20, l.Bytes/valueBytes, l.Objects))
+}
+
+// checkSyntax bounds the size of the syntax trees before they are built. Each value follows one of YAML's indicators.
+func (l Limits) checkSyntax(files []document.File) error {
+	var values int64
+	for _, f := range files {
+		for _, indicator := range []byte(",:-?[{") {
+			values += int64(bytes.Count(f.Data, []byte{indicator}))
+		}
+	}
+	if values > l.Bytes/valueBytes {
+		return l.Exceeded()
+	}
+	return nil
+}
+
+// spend subtracts the size of a JSON value from the bytes that are left. It returns false as soon as they are used up.
+func (d *parser) spend(value any) bool {
+	d.left -= valueBytes
+	switch value := value.(type) {
+	case string:
+		d.left -= int64(len(value))
+	case []any:
+		if slices.ContainsFunc(value, func(item any) bool { return !d.spend(item) }) {
+			return false
+		}
+	case map[string]any:
+		for name, member := range value {
+			d.left -= int64(len(name))
+			if !d.spend(member) {
+				return false
+			}
+		}
+	}
+	return d.left >= 0
+}

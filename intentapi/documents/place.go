@@ -1,0 +1,67 @@
+package documents
+
+import (
+	"cmp"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/internal/manifest"
+)
+
+// Place is where an object is described in the user's files. The zero value is no place.
+type Place struct {
+	file  string
+	index int        // of the document in its file, from 1
+	node  *yaml.Node // the document's mapping
+
+	// source translates a JSON pointer into the object's body to a pointer into the document. It is nil if they are equal.
+	source   func(pointer string) string
+	defaults map[string]string // describes the values that the document omits, by their pointers
+}
+
+// String names the file, the line and the document's number.
+func (p Place) String() string { return p.Violation("", "").Position.String() }
+
+// DocumentStart returns the first line of the document, even for an object within it.
+func (p Place) DocumentStart() field.Position {
+	return field.Position{File: p.file, Line: p.node.Line, Document: p.index}
+}
+
+var pointerUnescapes = strings.NewReplacer("~1", "/", "~0", "~")
+
+// Violation returns a message about the field at a JSON pointer into the object's body. The field is named as in the
+// document, such as spec.clients[1].allow[0]. If the document omits it, the line is that of the nearest field above it.
+func (p Place) Violation(pointer, message string) field.Violation {
+	if p.node == nil {
+		return field.Violation{Field: pointer, Message: message}
+	}
+	v := field.Violation{Position: p.DocumentStart(), Message: message}
+	if description, isDefault := p.defaults[pointer]; isDefault {
+		v.Message += " (the default is " + description + ")"
+	}
+	if p.source != nil {
+		pointer = p.source(pointer)
+	}
+
+	node := p.node
+	for _, segment := range strings.Split(pointer, "/")[1:] {
+		node, segment = cmp.Or(node.Alias, node), pointerUnescapes.Replace(segment)
+		if node.Kind == yaml.ScalarNode && node.ShortTag() != "!!null" {
+			break // a shorthand stands for everything below it
+		}
+		if node.Kind == yaml.SequenceNode {
+			v.Field += "[" + segment + "]"
+		} else {
+			v.Field += "." + segment
+		}
+		start, child := manifest.FindChild(node, segment)
+		if child != nil {
+			v.Line = start.Line
+		}
+		node = cmp.Or(child, &yaml.Node{})
+	}
+	v.Field = strings.TrimPrefix(v.Field, ".")
+	return v
+}

@@ -1,0 +1,122 @@
+package intentapi
+
+import (
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/document"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/api/natural"
+	"github.com/meshwright/meshwright/api/problem"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/intentapi/internal/rest"
+)
+
+// namedTemplate ends the paths that name an object. The name may contain slashes.
+const namedTemplate = "/{kind}/{objectName}"
+
+// Errors list this many of the objects that an ambiguous or a misspelled name may refer to.
+const maxCandidates, maxSuggestions = 10, 3
+
+// namedObject returns the path of the object that the URL names, if the caller may use a method on it. The object
+// of a full name need not exist. A shorter name must match exactly one of the objects that the caller may read.
+func (r *request) namedObject(method string, deleted response.DeletedObjects) (intent.Path, error) {
+	reference, err := r.Reference()
+	if err != nil {
+		return "", err
+	}
+	p, err := reference.Path()
+	if err != nil {
+		return "", problem.New(http.StatusBadRequest, err.Error())
+	}
+
+	if p == "" {
+		if method != http.MethodGet { // a node that is behind could take an ambiguous name for unique
+			if err := r.catchUp(); err != nil {
+				return "", err
+			}
+		}
+		if p, err = r.findUnique(reference, deleted); err != nil {
+			return "", err
+		}
+	}
+	return p, r.AuthorizeObject(method, p)
+}
+
+// resolveName returns the path of the object that the URL names, or a 404 that suggests similar names.
+func resolveName(r *request) (*rest.Response, error) {
+	deleted := response.DeletedObjects(r.Gin.DefaultQuery("deleted", string(response.WithoutDeleted)))
+	if !slices.Contains([]response.DeletedObjects{response.WithoutDeleted, response.DeletedAsLastResort, response.WithDeleted}, deleted) {
+		return nil, rest.InvalidParameter("deleted", "must be exclude, fallback or include")
+	}
+	p, err := r.namedObject(http.MethodGet, deleted)
+	if err != nil {
+		return nil, err
+	}
+	exists := r.State.Get(p) != nil
+	if !exists && p.Kind() == intent.KindProject { // a project needs no object
+		exists = isInUse(r.State, p) || deleted != response.WithoutDeleted && r.State.LastDeletion(p) != nil
+	}
+	if !exists {
+		_, err = r.findUnique(referenceTo(p), deleted)
+	}
+	return &rest.Response{Status: http.StatusOK, Body: response.FoundObject{Path: p, Kind: p.Kind()}}, err
+}
+
+func referenceTo(p intent.Path) document.Reference {
+	return document.Reference{Kind: p.Kind(), Name: document.FullName(p)}
+}
+
+func (r *request) findUnique(reference document.Reference, deleted response.DeletedObjects) (intent.Path, error) {
+	s := &search{request: r, kinds: []intent.Kind{reference.Kind}, reference: reference, includesAbsent: true}
+	all := slices.Collect(s.candidates(reference.Matches))
+	found := slices.DeleteFunc(slices.Clone(all), func(o response.FoundObject) bool { return o.Absence == response.WasDeleted })
+	if deleted == response.WithDeleted || deleted == response.DeletedAsLastResort && len(found) == 0 {
+		found = all
+	}
+
+	switch len(found) {
+	case 0:
+		return "", r.notFound(reference, deleted)
+	case 1:
+		return found[0].Path, nil
+	}
+	ambiguous := problem.New(http.StatusConflict, fmt.Sprintf("several objects match %s: specify the project or the group, or use one of these names", reference))
+	for _, name := range listNames(found, maxCandidates) {
+		ambiguous.Errors = append(ambiguous.Errors, field.Violation{Message: name})
+	}
+	return "", ambiguous
+}
+
+// notFound returns a 404 that suggests similar names. It searches all projects and groups that the caller may read,
+// and then all kinds, because any of these may be the mistake.
+func (r *request) notFound(reference document.Reference, deleted response.DeletedObjects) error {
+	absent, _ := reference.Path()
+	for _, kinds := range [][]intent.Kind{{reference.Kind}, intent.Kinds} {
+		s := &search{request: r, kinds: kinds, includesAbsent: deleted != response.WithoutDeleted}
+		found := slices.DeleteFunc(slices.Collect(s.candidates(s.similarTo(reference.Name))), func(o response.FoundObject) bool { return o.Path == absent })
+		if len(found) > 0 {
+			return intent.Errorf(intent.NotFound, "%s not found: did you mean %s?", reference, strings.Join(listNames(found, maxSuggestions), " or "))
+		}
+	}
+	return intent.Errorf(intent.NotFound, "%s not found", reference)
+}
+
+// listNames returns the names of the first objects in natural order.
+func listNames(found []response.FoundObject, limit int) (names []string) {
+	for _, o := range found {
+		name := document.Name(o.Path)
+		if o.Absence == response.WasDeleted {
+			name += " (deleted)"
+		}
+		names = append(names, name)
+	}
+	slices.SortFunc(names, natural.Compare)
+	if len(names) > limit {
+		names = append(names[:limit], "others")
+	}
+	return names
+}
