@@ -41,11 +41,8 @@ func (t *Tracker) Connect(cluster intent.Path, p response.Peer) *Connection {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	c := &Connection{tracker: t, cluster: cluster, peer: p, since: t.now()}
-	history := t.clusters[cluster]
-	if history == nil {
-		history = &connectionHistory{connections: map[*Connection]struct{}{}, acknowledged: map[string]response.VersionAt{}}
-		t.clusters[cluster] = history
-	}
+	history := t.ensureHistory(cluster)
+	history.refusals = nil
 	if len(history.connections) == 0 {
 		history.since = c.since
 	}

@@ -6,7 +6,7 @@ import (
 )
 
 // MemberReport is one node's report to another: the status of each cluster
-// that has been connected to it since it started.
+// that has connected to it, or tried to, since it started.
 type MemberReport map[intent.Path]response.XDSStatus
 
 // Report returns the statuses of some clusters, as this node's own connections
@@ -32,7 +32,9 @@ func (t *Tracker) reportAll() MemberReport {
 	var istiods []*Connection
 	t.mu.Lock()
 	for cluster, history := range t.clusters {
-		report[cluster] = response.XDSStatus{Connectivity: history.connectivity(), Since: history.since, ViaAgent: history.hasAgent(), Types: history.rejectedTypes()}
+		report[cluster] = response.XDSStatus{
+			Connectivity: history.connectivity(), Since: history.since, ViaAgent: history.hasAgent(), Types: history.rejectedTypes(), Refusals: history.refusals,
+		}
 		for c := range history.connections {
 			if c.peer.Protocol != AgentProtocol {
 				istiods = append(istiods, c)

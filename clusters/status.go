@@ -23,7 +23,9 @@ func (t *Tracker) Status(cluster intent.Path) response.XDSStatus {
 	}
 	if history := t.clusters[cluster]; history != nil {
 		own := history.status(t.member)
-		out.Connectivity, out.Since = own.Connectivity, own.Since // newer than the stored ones
+		if own.Connectivity != response.NeverSeen {
+			out.Connectivity, out.Since = own.Connectivity, own.Since // newer than the stored ones
+		}
 		Merge(&out, own)
 	}
 	slices.SortFunc(out.Types, compareTypes)
@@ -34,6 +36,9 @@ func (t *Tracker) Status(cluster intent.Path) response.XDSStatus {
 func (h *connectionHistory) connectivity() response.Connectivity {
 	if len(h.connections) > 0 {
 		return response.Connected
+	}
+	if h.since.IsZero() {
+		return response.NeverSeen
 	}
 	return response.Disconnected
 }
@@ -72,6 +77,7 @@ func (h *connectionHistory) status(member string) response.XDSStatus {
 	}
 	slices.SortFunc(out.Connections, compareConnections)
 	setTypes(&out, types)
+	out.Refusals = h.refusals
 	return out
 }
 

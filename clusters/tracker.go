@@ -36,8 +36,9 @@ type TrackerConfig struct {
 // which versions it has.
 type connectionHistory struct {
 	connections  map[*Connection]struct{}
-	since        time.Time                     // when the cluster was connected or disconnected
+	since        time.Time                     // when the cluster was connected or disconnected; zero if it was only refused
 	acknowledged map[string]response.VersionAt // the version that all connections have, by type
+	refusals     []response.Refusal            // replaced, never modified, because reports share it
 }
 
 // NewTracker returns an empty Tracker.
@@ -49,6 +50,14 @@ func NewTracker(c TrackerConfig) *Tracker {
 		store: c.Store, member: c.Member, now: c.Now,
 		clusters: map[intent.Path]*connectionHistory{}, pending: map[intent.Path]intent.ClusterStatus{},
 	}
+}
+
+// ensureHistory returns the history of a cluster, and creates it if necessary. The caller holds mu.
+func (t *Tracker) ensureHistory(cluster intent.Path) *connectionHistory {
+	if t.clusters[cluster] == nil {
+		t.clusters[cluster] = &connectionHistory{connections: map[*Connection]struct{}{}, acknowledged: map[string]response.VersionAt{}}
+	}
+	return t.clusters[cluster]
 }
 
 // dropDeleted deletes the history of a cluster that was deleted and has no more

@@ -61,6 +61,7 @@ func (s *Server) admitStream(ctx context.Context, c client) (intent.Path, error)
 	}
 	defer s.stopWaiting(c)
 	s.reportUnserved(c, err, "waiting")
+	s.recordRefusal(c, err) // a starting istiod gives up before the wait ends
 	return s.waitForAdmission(ctx, c, err)
 }
 

@@ -15,6 +15,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/checkpoint"
 )
 
@@ -24,7 +25,8 @@ type client struct {
 
 	isAgent bool
 
-	identity *access.Identity // nil without a credential
+	identity       *access.Identity // nil without a credential
+	claimedCluster intent.Path      // named by the client certificate, even if that is invalid
 }
 
 // identifyClient finds out who opened a stream. It returns an error when the
@@ -37,6 +39,9 @@ func (s *Server) identifyClient(ctx context.Context) (client, error) {
 		if info, ok := p.AuthInfo.(credentials.TLSInfo); ok {
 			c.sni, connection = info.State.ServerName, &info.State
 		}
+	}
+	if connection != nil && len(connection.PeerCertificates) > 0 {
+		c.claimedCluster = access.ClaimedCluster(connection.PeerCertificates[0])
 	}
 	if names := metadata.ValueFromIncomingContext(ctx, ":authority"); len(names) > 0 {
 		c.authority = names[0]
@@ -95,11 +100,7 @@ func (s *Server) resolveCluster(c client) (intent.Path, error) {
 	if c.identity.IsRevoked(st, s.agentCA()) {
 		return "", errRevoked
 	}
-	if own := c.identity.EdgeCluster(); c.isAgent && own != "" {
-		cluster = own
-	} else if edges := c.identity.EdgeClusters(st); len(edges) == 1 {
-		cluster = intent.ParseClusterName(edges[0])
-	}
+	cluster = c.clusterByCredential(st, cluster)
 	if !c.identity.IsEdge(st, cluster) {
 		return "", errNotAnEdge
 	}
@@ -107,6 +108,17 @@ func (s *Server) resolveCluster(c client) (intent.Path, error) {
 		return "", errUnknownCluster
 	}
 	return cluster, nil
+}
+
+// clusterByCredential returns the cluster that the client's credential selects, or else the dialed cluster.
+func (c client) clusterByCredential(st *state.State, dialed intent.Path) intent.Path {
+	if own := c.identity.EdgeCluster(); c.isAgent && own != "" {
+		return own
+	}
+	if edges := c.identity.EdgeClusters(st); len(edges) == 1 {
+		return intent.ParseClusterName(edges[0])
+	}
+	return dialed
 }
 
 func (c client) hasCredential() bool { return c.identity != nil }

@@ -212,6 +212,8 @@ func (s *Server) StreamAggregatedResources(stream discovery.AggregatedDiscoveryS
 func (s *Server) DeltaAggregatedResources(stream discovery.AggregatedDiscoveryService_DeltaAggregatedResourcesServer) error {
 	switch is, err := isAgent(stream.Context()); {
 	case err != nil:
+		c, _ := s.identifyClient(stream.Context()) // an invalid credential leaves the client unverified
+		s.recordRefusal(c, err)
 		return err
 	case is && s.config.Checkpoints == nil:
 		return status.Error(codes.Unimplemented, "this server has no configuration for agents")

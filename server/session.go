@@ -91,10 +91,12 @@ func (s *Server) openSession(ctx context.Context, p *protocol) (*session, error)
 	c, err := s.identifyClient(ctx)
 	if err != nil {
 		s.reportUnserved(c, err, "refused at once")
+		s.recordRefusal(c, err)
 		return nil, err
 	}
 	cluster, err := s.admitStream(ctx, c)
 	if err != nil {
+		s.recordRefusal(c, err)
 		return nil, s.concealReason(c, err)
 	}
 	session := &session{

@@ -13,6 +13,18 @@ type XDSStatus struct {
 	ViaAgent     bool               `json:"viaAgent,omitempty"` // an agent is connected, so the acknowledgments are not those of an istiod
 	Connections  []ConnectionStatus `json:"connections"`        // oldest first
 	Types        []TypeStatus       `json:"types"`              // sorted by name
+	Refusals     []Refusal          `json:"refusals,omitempty"` // since the last connection; verified clients first, then newest first
+}
+
+// Refusal is the last time that the hub refused an xDS connection of a cluster for one reason.
+// It contains no text that the client chose.
+type Refusal struct {
+	At      time.Time `json:"at"`
+	Reason  string    `json:"reason"`           // includes what to do
+	Address string    `json:"address"`          // of the client
+	Member  string    `json:"member,omitempty"` // the node whose log has the details
+	// Verified is true if the client had a credential of the cluster. Otherwise, it could be anybody.
+	Verified bool `json:"verified"`
 }
 
 // Connectivity says whether a cluster has an xDS connection.

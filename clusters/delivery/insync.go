@@ -25,15 +25,12 @@ func (e *evidence) clusterState(lag response.Lag, problems int) (response.State,
 			reasons = append(reasons, reason)
 		}
 	}
-	// A cluster that takes only bundles never connects. Its installer speaks for it, unless that
-	// leaves some objects to an istiod.
-	hasOnlyInstaller := e.xds.Connectivity == response.NeverSeen && e.installer != nil && (e.installer.State != response.StateInSync || e.installer.hasAll)
-	isPresent := e.xds.Connectivity == response.Connected || hasOnlyInstaller
+	isPresent := e.xds.Connectivity == response.Connected || e.hasOnlyInstaller()
 	if reason := e.explainRejection(); reason != "" && isPresent {
 		add(response.StateRejected, reason)
 	}
 	switch {
-	case hasOnlyInstaller && e.installer.State != response.StateInSync:
+	case e.hasOnlyInstaller() && e.installer.State != response.StateInSync:
 		add(response.StatePending, "")
 	case e.xds.Connectivity == response.Connected:
 		switch state, reason := e.istiodStateOfCluster(); state {
@@ -55,7 +52,7 @@ func (e *evidence) clusterState(lag response.Lag, problems int) (response.State,
 			add(response.StatePending, "")
 		}
 	}
-	add(response.StateInSync, e.explainRefusal())
+	add(response.StateInSync, cmp.Or(e.explainRefusal(), e.explainRefusedConnection()))
 	if problems == 1 {
 		add(response.StateIncomplete, "it has 1 generation problem")
 	} else if problems > 1 {
@@ -70,6 +67,24 @@ func (e *evidence) clusterState(lag response.Lag, problems int) (response.State,
 		worst = response.StateNeverSeen
 	}
 	return worst, strings.Join(reasons, "; ")
+}
+
+// hasOnlyInstaller reports whether the cluster takes only bundles, and so never connects. Its installer
+// speaks for it, unless the installer leaves some objects to an istiod.
+func (e *evidence) hasOnlyInstaller() bool {
+	return e.xds.Connectivity == response.NeverSeen && e.installer != nil && (e.installer.State != response.StateInSync || e.installer.hasAll)
+}
+
+// explainRefusedConnection describes the most relevant refusal, or returns "". It omits the time and
+// the address, because the fleet's status groups clusters by their message.
+func (e *evidence) explainRefusedConnection() string {
+	switch {
+	case len(e.xds.Refusals) == 0:
+		return ""
+	case e.xds.Refusals[0].Verified:
+		return "the hub refused its connection: " + e.xds.Refusals[0].Reason
+	}
+	return "the hub refused an unverified client that claimed to be this cluster: " + e.xds.Refusals[0].Reason
 }
 
 // explainRejection says why a cluster rejects a part of its configuration, or returns "".

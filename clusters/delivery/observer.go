@@ -2,6 +2,7 @@ package delivery
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -119,6 +120,13 @@ func (v *view) xdsStatus(cluster intent.Path) response.XDSStatus {
 			clusters.Merge(&out, other)
 		}
 	}
+
+	// A node doesn't notice when a cluster that it refused connects to another node, or is registered again.
+	out.Refusals = slices.DeleteFunc(out.Refusals, func(r response.Refusal) bool {
+		record := v.state.Get(cluster)
+		hasConnected := out.Connectivity == response.Connected || r.At.Before(out.Since)
+		return hasConnected || record == nil || r.At.Before(record.Metadata.CreatedAt)
+	})
 	return out
 }
 
@@ -140,8 +148,12 @@ func (v *view) evidence(summary *snapshot.Summary) *evidence {
 	wanted := v.wantedVersions(summary)
 	xds.Types = withWantedVersions(xds.Types, wanted)
 	lagging := applyLaggingReplicas(&xds, wanted)
-	return &evidence{
+	e := &evidence{
 		state: v.state, now: v.now, summary: summary, xds: xds, faults: v.faultsOf, lagging: lagging,
 		installer: newInstallerReport(v.state, summary), agent: newAgentReport(v.state, summary.Cluster),
 	}
+	if e.hasOnlyInstaller() { // it needs no connection, and anybody can dial its name
+		e.xds.Refusals = slices.DeleteFunc(e.xds.Refusals, func(r response.Refusal) bool { return !r.Verified })
+	}
+	return e
 }

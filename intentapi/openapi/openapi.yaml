@@ -3192,6 +3192,21 @@ components:
         types: { type: array, items: { $ref: '#/components/schemas/TypeStatus' } }
         installer: { $ref: '#/components/schemas/InstallerReport' }
         agent: { $ref: '#/components/schemas/AgentReport' }
+        refusals:
+          type: array
+          description: >-
+            The xDS connections that the hub has refused since the cluster was last connected: the latest for each reason, with verified
+            clients first. Refusals never change the state, and a node forgets them when it restarts.
+          items:
+            type: object
+            required: [at, reason, address, verified]
+            additionalProperties: false
+            properties:
+              at: { type: string, format: date-time }
+              reason: { type: string, description: 'Why the connection was refused, and what to do.' }
+              address: { type: string, description: 'The address of the client.' }
+              member: { type: string, description: 'The node that refused the connection.' }
+              verified: { type: boolean, description: 'Whether the client had a credential of the cluster. Otherwise, it could be anybody.' }
         joinRequests: { type: array, items: { $ref: '#/components/schemas/JoinRequest' }, description: 'The agents of the cluster that the hub refuses.' }
         ignoredFields: { type: array, items: { type: string }, description: "The fields that were ignored in the installer's last write of the record, and that still have a different value." }
         pending:

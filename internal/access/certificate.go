@@ -50,3 +50,13 @@ func identityFromCertificate(cert *x509.Certificate) (*Identity, error) {
 func isPlainName(name string) bool {
 	return name != "" && intent.CheckSubject(name) == "" && !strings.Contains(name, "://")
 }
+
+// ClaimedCluster returns the cluster that a certificate names, or "". It does not verify the
+// certificate, so the result must never be used to grant access.
+func ClaimedCluster(certificate *x509.Certificate) intent.Path {
+	id, err := identityFromCertificate(certificate)
+	if err != nil {
+		return ""
+	}
+	return id.EdgeCluster()
+}

@@ -219,6 +219,13 @@ func writeClusterStatus(w io.Writer, s *response.ClusterStatus) {
 			cli.WriteRow(w, c.Address, c.Node, c.Member, cli.FormatTime(c.Since))
 		}
 	}
+	if len(s.Refusals) > 0 {
+		fmt.Fprintln(w)
+		cli.WriteRow(w, "REFUSED", "VERIFIED", "MEMBER", "LAST ATTEMPT", "REASON")
+		for _, r := range s.Refusals {
+			cli.WriteRow(w, r.Address, r.Verified, r.Member, cli.FormatTime(r.At), r.Reason)
+		}
+	}
 	if len(s.Types) > 0 {
 		fmt.Fprintln(w)
 		cli.WriteRow(w, "TYPE", "STATE", "SENT", "ACKNOWLEDGED")
