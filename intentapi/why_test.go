@@ -140,3 +140,65 @@ func TestWhyHidesOtherProjects(t *testing.T) {
 		}
 	}
 }
+
+// TestWhyForClientOfOtherProject has the bank ask about its calls to the shop's service.
+func TestWhyForClientOfOtherProject(t *testing.T) {
+	const (
+		bank   = "/v2/projects/bank/composite-apps/default/v1/deployment-intent-groups/vault"
+		client = servicePath + "/clients/partner"
+		byPath = "/v2/why?service=" + servicePath + "&client="
+		byHost = "/v2/why?service=basket.shop.mesh.internal&client="
+		read   = "teller&method=GET&path=/basket/1"
+	)
+	s, issuer := startWithAccess(t)
+	root, tenant := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("viewer-elsewhere"))
+	root.must(201, "PUT", bank, `{"metadata":{"name":"vault"},"spec":{"namespace":"bank","serviceAccounts":{"teller":"teller"},"placements":[
+		{"app":"teller","clusters":[{"clusterProvider":"acme","cluster":"edge-2"}]},{"app":"clerk","clusters":[{"clusterProvider":"acme","cluster":"edge-2"}]}]}}`)
+	answers := func(queries ...string) (out []any) {
+		root.visit("edge-1", "edge-2")
+		for _, query := range queries {
+			if r := tenant.do("GET", query, ""); r.status == 200 {
+				body := r.decoded(t).(map[string]any)
+				delete(body, "clusters") // it has the revision
+				out = append(out, body)
+			} else {
+				out = append(out, r.problem(t))
+			}
+		}
+		return out
+	}
+	probes := []string{"/v2/callers?service=" + servicePath, "/v2/callers?service=basket.shop.mesh.internal"}
+	for _, app := range []string{"web", "production/web", "production/teller", "partner", "clerk", "clerk&port=1", "*&cluster=acme/edge-2"} {
+		probes = append(probes, byPath+app, byHost+app)
+	}
+	probed, undeclared := answers(probes...), answers(byPath+read, byHost+read)
+
+	root.must(201, "PUT", client, `{"metadata":{"name":"partner"},"spec":{"app":"teller","appLabel":"app=teller","namespaces":[],"cidrs":[],
+		"group":{"project":"bank","compositeApp":"default","version":"v1","group":"vault"}}}`)
+	root.must(201, "PUT", client+"/access-points/read", `{"metadata":{"name":"read"},"spec":{"action":"ALLOW","url":["/basket/*"],"access":["GET"]}}`)
+	want := parse(t, `{
+		"client":"bank/vault/teller","identity":"bank/teller","cluster":"acme/edge-2","service":"`+servicePath+`",
+		"host":"basket.shop.mesh.internal","port":8080,"protocol":"HTTP","method":"GET","path":"/basket/1",
+		"verdict":"allowed","cause":"Client","message":"the service allows the call",
+		"destinations":[{"cluster":"acme/edge-1","hops":[
+			{"kind":"name","cluster":"acme/edge-2","verdict":"allowed","message":"the call passes"},
+			{"kind":"route","cluster":"acme/edge-2","verdict":"allowed","message":"the call passes"},
+			{"kind":"gateway","cluster":"acme/edge-1","verdict":"allowed","message":"the call passes"},
+			{"kind":"tls","cluster":"acme/edge-1","verdict":"allowed","message":"the call passes"},
+			{"kind":"policy","cluster":"acme/edge-1","verdict":"allowed","cause":"Client","message":"the service allows the call"}]}],
+		"notes":["Details are hidden because service shop/store/v1/production/traffic/basket belongs to another project. Its owners can ask the same question to see them."]}`)
+	diff(t, "an allowed call", []any{want, want, want}, answers(byPath+read, byHost+read, byPath+"vault/"+read))
+	diff(t, "a refused call", "refused NoAccessPoint: no access point of this client allows the call", tenant.why(byPath+"teller&method=PUT&path=/"))
+	diff(t, "questions about other apps", probed, answers(probes...))
+	tenant.must(404, "GET", byPath+read+"&cluster=acme/edge-1", "")
+
+	own := []string{byPath + read, byPath + "teller", byPath + "teller&method=PUT&path=/", byPath + "teller&port=9090"}
+	before := answers(own...)
+	root.must(201, "POST", servicePath+"/clients", `{"metadata":{"name":"teller"},"spec":{"app":"teller","appLabel":"app=teller","namespaces":[],"cidrs":[]}}`)
+	root.must(201, "POST", servicesPath, strings.NewReplacer(`"name":"basket"`, `"name":"admin"`, "8080", "9090").Replace(serviceBody))
+	root.must(201, "POST", servicePath+"/routing-rules", `{"metadata":{"name":"canary"},"spec":{"split":[{"version":{"labels":{"version":"v1"}},"weight":90},{"version":{"labels":{"version":"v2"}},"weight":10}]}}`)
+	diff(t, "with another client, another port and a rule", before, answers(own...))
+
+	root.must(204, "DELETE", client+"?cascade=true", "")
+	diff(t, "after the client is removed", undeclared, answers(byPath+read, byHost+read))
+}

@@ -20,6 +20,9 @@ func Explain(ctx context.Context, sources QueryContext, q Question) (*response.E
 		return nil, err
 	}
 	e, intended := in.explain(s)
+	if in.isForeign(s) {
+		return redactExplanation(e), nil
+	}
 	if !s.port.Protocol.IsHTTP() && q.Path != "" {
 		e.Notes = append(e.Notes, fmt.Sprintf("Port %d has the protocol %s, so proxies see no method and no path.", s.port.Port, s.port.Protocol))
 	}

@@ -104,12 +104,14 @@ func (in *callQuery) findService(q *Question) (*subject, error) {
 	s := &subject{known: in.graphBuilderOf(in.latest).state, host: q.Host, request: newRequest(q.Method, q.Path)}
 	if q.Service == "" {
 		for o := range s.known.List(intent.KindService, "") {
-			if s.known.Host(o) == q.Host && in.canRead(o.Path) {
+			if s.known.Host(o) != q.Host || !in.canAskAbout(s.known, o.Path, q) {
+				continue
+			}
+			if s.service == nil || in.isForeign(s) && in.canRead(o.Path) { // the reader's own service comes first
 				s.service = o
-				break
 			}
 		}
-	} else if in.canRead(q.Service) {
+	} else if in.canAskAbout(s.known, q.Service, q) {
 		s.known = in.lastStateWith(q.Service)
 		s.service = s.known.Get(q.Service)
 	}
@@ -127,6 +129,9 @@ func (in *callQuery) findService(q *Question) (*subject, error) {
 	s.host = s.known.Host(s.service)
 	number, others := cmp.Or(q.Port, s.service.ServiceSpec().Port), []string(nil)
 	for _, part := range append([]*intent.Object{s.service}, s.known.IntentsOfService(s.service)...) {
+		if !in.canAskAbout(s.known, part.Path, q) {
+			continue
+		}
 		for _, port := range part.ServiceSpec().AllPorts() {
 			if port.Port == number {
 				s.service, s.port = part, port
@@ -170,6 +175,9 @@ func (in *callQuery) newSubject(q *Question) (*subject, error) {
 	if in.latest.Get(s.cluster) == nil {
 		return nil, intent.Errorf(intent.NotFound, "there is no %s", document.Name(s.cluster))
 	}
+	if in.isForeign(s) && !s.isAppPlaced() { // or the reader could probe each cluster for the service
+		return nil, intent.Errorf(intent.NotFound, "app %s is not placed on %s", s.app.fullName(), document.Name(s.cluster))
+	}
 	in.describeApp(s)
 	if s.isExternal() {
 		in.findExternalService(s)
@@ -204,6 +212,9 @@ func (in *callQuery) findApp(s *subject, word string) (workload, error) {
 	if !s.isExternal() {
 		for _, client := range clientsOfService(s.known, s.service) {
 			w := workload{group: intent.ClientGroup(client), name: client.ClientSpec().App}
+			if in.isForeign(s) && !in.canRead(w.group) {
+				continue
+			}
 			if w.name == name {
 				add(asClient, w)
 			} else if client.Path.Name() == name {
@@ -246,6 +257,12 @@ func listSome(names []string) string {
 		names = append(names[:most:most], fmt.Sprintf("one of %d others", len(names)-most))
 	}
 	return joinOr(names)
+}
+
+// isAppPlaced reports whether the app's group places it on the cluster, even if the cluster is quarantined.
+func (s *subject) isAppPlaced() bool {
+	return contains(s.known.ClustersOfApp(s.app.group, s.app.name), s.cluster) ||
+		contains(quarantinedOf(s.known, s.known.Placement(s.app.group, s.app.name)), s.cluster)
 }
 
 // onlyCluster returns the cluster of the app, if it has exactly one.

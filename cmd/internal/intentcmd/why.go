@@ -26,6 +26,9 @@ CLIENT is an app, which need not be a client of the service. Write GROUP/APP if 
 name of a service or an external service, or a host name. With --callers, give only SERVICE: the table has its clients,
 and the other apps that are not refused.
 
+If your app is a declared client of another project's service, give the host name or the full name of that service. The
+answer has the verdict and the cause at each hop, but hides the service's rules and its other clients.
+
 Exit codes, besides those of every command:
   0  The call is allowed, or --callers has printed its table.
   80 The call is refused.

@@ -1,0 +1,99 @@
+package traffic
+
+import (
+	"slices"
+
+	"github.com/meshwright/meshwright/api/document"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// canAskAbout reports whether the reader may read a service, or the question is about an app of the reader
+// that the service declares as a client. Any other service must be treated as if it did not exist.
+func (in *callQuery) canAskAbout(st *state.State, service intent.Path, q *Question) bool {
+	if in.canRead(service) {
+		return true
+	}
+	for client := range st.List(intent.KindClient, service) {
+		group, app := intent.ClientGroup(client), client.ClientSpec().App
+		isNamed := q.Client == app || slices.ContainsFunc(document.Spellings(group), func(name string) bool { return q.Client == name+"/"+app })
+		if isNamed && in.canRead(group) {
+			return true
+		}
+	}
+	return false
+}
+
+// isForeign reports whether the call goes to a service that the reader may not read.
+func (in *callQuery) isForeign(s *subject) bool {
+	return !s.isExternal() && !in.canRead(s.service.Path)
+}
+
+// redactExplanation returns what a client may know about its call to a foreign service. It copies an allowlist of
+// fields, because any message or note may describe the service's rules or its other clients.
+func redactExplanation(e *response.Explanation) *response.Explanation {
+	out := &response.Explanation{
+		Client: e.Client, Identity: e.Identity, Cluster: e.Cluster,
+		Service: e.Service, Host: e.Host, Port: e.Port, Protocol: e.Protocol, Method: e.Method, Path: e.Path,
+		Outcome: redactOutcome(e.Outcome), Clusters: e.Clusters,
+		Notes: []string{"Details are hidden because " + document.Name(e.Service) + " belongs to another project. Its owners can ask the same question to see them."},
+	}
+	if e.Pending != nil && redactOutcome(e.Pending.Outcome) != out.Outcome {
+		out.Pending = &response.PendingCall{Outcome: redactOutcome(e.Pending.Outcome), Hops: []response.Hop{}}
+	}
+
+	for _, d := range e.Destinations {
+		var hops []response.Hop
+		for _, hop := range d.Hops {
+			hops = append(hops, response.Hop{Kind: hop.Kind, Cluster: hop.Cluster, Outcome: redactOutcome(hop.Outcome)})
+		}
+		// Repeated destinations would reveal the number of routes and versions.
+		if !slices.ContainsFunc(out.Destinations, func(other response.Destination) bool { return slices.Equal(other.Hops, hops) }) {
+			out.Destinations = append(out.Destinations, response.Destination{Cluster: d.Cluster, IsFailover: d.IsFailover, Hops: hops})
+		}
+	}
+	return out
+}
+
+// redactOutcome replaces the texts of an outcome. DecidedBy is already limited to what the reader may read.
+func redactOutcome(o response.Outcome) response.Outcome {
+	if slices.Contains(unredactedCauses, o.Cause) {
+		return o
+	}
+	message, isListed := redactedMessages[o.Cause]
+	switch {
+	case isListed:
+	case o.Cause == "":
+		return response.Outcome{Verdict: o.Verdict, Message: "the call passes"}
+	case o.Verdict == response.VerdictAllowed: // the real cause could reveal who else may call
+		return allowed(response.CauseClient, "", "the service allows the call")
+	case o.Verdict == response.VerdictRefused:
+		message = "the call is refused"
+	default:
+		message = "some calls may be refused"
+	}
+	return response.Outcome{Verdict: o.Verdict, Cause: o.Cause, DecidedBy: o.DecidedBy, Message: message}
+}
+
+// unredactedCauses have messages about the calling app or about a cluster.
+var unredactedCauses = []response.Cause{
+	response.CauseClientNotPlaced, response.CauseNoGateway, response.CauseNoDNSCapture, response.CauseGatewayDown,
+	response.CauseDifferentRoots, response.CauseTrustDomain, response.CauseMisconfigured,
+	response.CauseNoSidecar, response.CauseServiceAccount, // QueryContext.Examine hides these for the service's pods
+}
+
+var redactedMessages = map[response.Cause]string{
+	response.CauseNoAccessPoint:    "no access point of this client allows the call",
+	response.CauseDenied:           "an access point denies the call",
+	response.CauseIdentity:         "the service expects a different identity from this client",
+	response.CauseOutOfScope:       "the service's scope excludes the client's cluster",
+	response.CauseNoReadyPod:       "the service has no ready pod",
+	response.CauseDependsOnRequest: "the result depends on the request: ask again with a method and a path",
+	response.CauseNeedsToken:       "the result depends on the end user's token",
+	response.CauseNotEvaluated:     "an object that can't be evaluated may affect the call",
+	response.CauseQuarantined:      "a cluster on the call's path is quarantined",
+	response.CauseOutdated:         "a cluster has not yet received a change that affects the call",
+	response.CauseNotConfirmed:     "a cluster has not confirmed any configuration",
+	response.CauseUnknownRevision:  "the configuration of a cluster is unknown",
+}
