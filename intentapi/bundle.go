@@ -58,6 +58,9 @@ func getBundle(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
+	if project, ok := r.ViewedProject(); ok {
+		return r.projectObjects(p, project, q)
+	}
 	hold, err := r.BoolParameter("watch")
 	if err != nil {
 		return nil, err

@@ -53,6 +53,7 @@ func TestPrivateKeyIsNeverShown(t *testing.T) {
 	note("a key in an unknown field", 400, "PUT", servicePath, strings.Replace(exposed(cert1, key1), `"servicePrivateKey"`, `"privateKey"`, 1))
 	note("a transaction that is refused", 422, "POST", "/v2/transactions", tx(op("PUT", servicePath, put+exposed(cert1, key2))))
 	note("cluster", 200, "GET", clustersPath+"/edge-1", "")
+	note("the objects of the project", 200, "GET", clustersPath+"/edge-1/bundle?project=shop", "")
 	note("fleet", 200, "GET", "/v2/status", "")
 	answers["log"] = s.log.String()
 

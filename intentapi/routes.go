@@ -84,7 +84,7 @@ func routes() []route {
 		{rest.Route{Method: "GET", Template: "/v2/backup"}, getBackup},
 		{rest.Route{Method: "POST", Template: "/v2/backup"}, postBackup},
 		{rest.Route{Method: "POST", Template: "/v2/accept"}, acceptTimeline},
-		{rest.Route{Method: "GET", Template: clusterTemplate + "/bundle", Kind: intent.KindCluster, BasicAuth: true}, getBundle},
+		{rest.Route{Method: "GET", Template: clusterTemplate + "/bundle", Kind: intent.KindCluster, BasicAuth: true, ProjectView: true}, getBundle},
 		{rest.Route{Method: "POST", Template: clusterTemplate + "/bundle", Kind: intent.KindCluster}, postBundle},
 		{rest.Route{Method: "GET", Template: clusterTemplate + "/analysis", Kind: intent.KindCluster}, getClusterAnalysis},
 		{rest.Route{Method: "GET", Template: clusterTemplate + "/diagnosis", Kind: intent.KindCluster}, getDiagnosis},

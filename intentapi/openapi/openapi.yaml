@@ -449,6 +449,13 @@ components:
       in: query
       description: 'Only objects of these kinds, separated by commas. A minus before a kind leaves it out.'
       schema: { type: string }
+    bundleProject:
+      name: project
+      in: query
+      description: >-
+        Return ProjectObjects instead of the bundle. This requires the role viewer or editor of the project, or admin. The response is
+        JSON without a signature or an ETag. It can't be combined with watch, etag, timeline or revision.
+      schema: { $ref: '#/components/schemas/Name' }
     channel:
       name: channel
       in: query
@@ -2889,6 +2896,15 @@ components:
         apiVersion: { const: v1 }
         kind: { const: List }
         items: { type: array, items: { $ref: '#/components/schemas/Manifest' } }
+    ProjectObjects:
+      type: object
+      description: "The objects that come only from one project's intents, without Secrets. This is not a bundle, and can't be installed."
+      required: [cluster, project, objects]
+      additionalProperties: false
+      properties:
+        cluster: { type: string, description: provider/cluster }
+        project: { type: string }
+        objects: { type: array, items: { $ref: '#/components/schemas/Manifest' } }
     BundleRevision:
       type: object
       required: [revision, at, hash, objects]

@@ -12,13 +12,18 @@ import (
 
 	"github.com/spf13/cobra"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
 const bundleLong = `Print every object that a cluster should have: as YAML for ` + "`kubectl apply -f -`" + `, as a JSON List, or as a table of names.
 A cluster that is behind has others: its status names the revision that it has confirmed, and --revision prints that.
+
+With --project, print only the objects of that project's intents, without Secrets. The project's viewers and editors
+may do this. The output is for reading: it is not signed, and kubectl can't apply it.
 
 With --out the objects go to a directory, for example of a Git repository: one file each, and a
 kustomization.yaml that lists them. The next run rewrites only the files that differ, and removes the files of
@@ -29,7 +34,7 @@ the signature into the directory, for ` + "`meshwright bundle verify`" + `. --si
 
 func newBundle(conn *cli.Connection) *cobra.Command {
 	f := cli.FormatYAML
-	var kinds, out, verifyKey, signature string
+	var project, kinds, out, verifyKey, signature string
 	var revision uint64
 	cmd := &cobra.Command{
 		Use:   "bundle CLUSTER",
@@ -58,6 +63,13 @@ func newBundle(conn *cli.Connection) *cobra.Command {
 			if cmd.Flags().Changed("revision") {
 				r.Query.Set("revision", strconv.FormatUint(revision, 10))
 			}
+			if cmd.Flags().Changed("project") {
+				if out != "" || verifyKey != "" || signature != "" {
+					return cli.Usagef("--project does not print a whole bundle: leave out --out, --verify-key and --signature")
+				}
+				r.Query.Set("project", project)
+				return printProjectObjects(cmd, c, r, f)
+			}
 			if f == cli.FormatYAML {
 				r.Accept = "application/yaml"
 			}
@@ -83,6 +95,7 @@ func newBundle(conn *cli.Connection) *cobra.Command {
 		},
 	}
 	cli.AddOutputFlag(cmd, &f, "The output format.")
+	cmd.Flags().StringVarP(&project, "project", "p", "", "Print only the objects of this `project`, without Secrets.")
 	cmd.Flags().StringVar(&kinds, "kinds", "", "Print only objects of these `kinds`: ServiceEntry,... A minus leaves a kind out: -Namespace.")
 	cmd.Flags().Uint64Var(&revision, "revision", 0, "Print the bundle as it was at this `revision` of the store, without the Secrets that the cluster no longer gets.")
 	cmd.Flags().StringVar(&out, "out", "", "Write the objects to files in this `directory`, with a kustomization.yaml.")
@@ -126,6 +139,25 @@ func printBundle(w io.Writer, f cli.Format, body []byte) error {
 		cli.WriteRow(w, "KIND", "NAMESPACE", "NAME")
 		for _, o := range list.Items {
 			cli.WriteRow(w, o.Kind, o.Namespace, o.Name)
+		}
+	})
+}
+
+// printProjectObjects requests and prints the objects of one project.
+func printProjectObjects(cmd *cobra.Command, c *client.Client, r client.Request, f cli.Format) error {
+	body, _, err := readSigned(cmd.Context(), c, r, "", cmd.ErrOrStderr())
+	if err != nil {
+		return err
+	}
+	var view response.ProjectObjects
+	if err := json.Unmarshal(body, &view); err != nil {
+		return fmt.Errorf("read the project's objects: %w", err)
+	}
+	return cli.PrintValue(cmd.OutOrStdout(), f, view, func(w io.Writer) {
+		cli.WriteRow(w, "KIND", "NAMESPACE", "NAME")
+		for _, manifest := range view.Objects {
+			o := unstructured.Unstructured{Object: manifest}
+			cli.WriteRow(w, o.GetKind(), o.GetNamespace(), o.GetName())
 		}
 	})
 }

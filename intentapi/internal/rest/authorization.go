@@ -39,6 +39,9 @@ func (r *Request) RequireAdmin() error {
 // routeRequirement returns the roles that allow the request, for the project or cluster
 // in its path.
 func (r *Request) routeRequirement() intent.RoleRequirement {
+	if project, ok := r.ViewedProject(); ok {
+		return intent.RoleRequirement{Roles: []intent.Role{intent.Viewer, intent.Editor, intent.Admin}, Project: project}
+	}
 	needed := intent.RoleRequirement{Roles: r.allowedRoles(r.Route.Method, r.Route.Template), Project: r.params.ByName("project")}
 	if cluster := r.params.ByName("cluster"); cluster != "" {
 		needed.Cluster = r.params.ByName("provider") + "/" + cluster
@@ -50,6 +53,12 @@ func (r *Request) routeRequirement() intent.RoleRequirement {
 		}
 	}
 	return needed
+}
+
+// ViewedProject returns the project to which the handler of a [Route.ProjectView] must limit its response.
+// The name is not validated.
+func (r *Request) ViewedProject() (name string, ok bool) {
+	return r.query.Get("project"), r.Route.ProjectView && r.query.Has("project")
 }
 
 // needsStoredRole reports whether only a role binding in the store can allow the

@@ -72,6 +72,7 @@ type Route struct {
 	Stream      bool        // never ends, so there is no HEAD
 	WithFile    bool        // takes a form with the body and a file, as EMCO's clients send it, and ignores the file
 	BasicAuth   bool        // takes a token as a password, too: Helm and registry clients can send nothing else
+	ProjectView bool        // with ?project=, serves only that project's data, and so requires a role in that project instead
 }
 
 // Handler answers one request. Its error becomes a problem.

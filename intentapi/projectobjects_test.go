@@ -1,0 +1,44 @@
+package intentapi_test
+
+import (
+	"testing"
+
+	"github.com/meshwright/meshwright/intentapi"
+	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/raftstore"
+)
+
+// TestProjectObjects checks who may view the objects of a project, and that the view is not a bundle.
+func TestProjectObjects(t *testing.T) {
+	const view = edge1 + "/bundle?project=shop"
+	key, _, _ := accesstest.NewSigningKey(t)
+	s, issuer := startWithAccess(t, func(c *intentapi.Config, _ *raftstore.Config) { c.SigningKey = key })
+	root, viewer := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("viewer"))
+	want := map[string]any{"cluster": "acme/edge-1", "project": "shop", "objects": root.must(200, "GET", edge1+"/bundle", "").member(t, "items")}
+
+	const other = "/v2/projects/shop2/composite-apps/default/v1/deployment-intent-groups/vault"
+	root.must(201, "PUT", other, `{"metadata":{"name":"vault"},"spec":{"namespace":"vault","placements":[{"app":"safe","clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]}]}}`)
+	root.must(201, "PUT", other+"/traffic-group-intents/t", `{"metadata":{"name":"t"}}`)
+	root.must(201, "PUT", other+"/traffic-group-intents/t/inbound-intents/safe", `{"metadata":{"name":"safe"},"spec":{"app":"safe","appLabel":"app=safe","serviceName":"safe","port":80,"protocol":"HTTP"}}`)
+	got := viewer.must(200, "GET", view, "")
+	diff(t, "the view", want, got.decoded(t))
+	for _, name := range []string{"ETag", "Meshwright-Position", "Meshwright-Signature", "Meshwright-Delivery-Signature"} {
+		diff(t, name, "", got.header.Get(name))
+	}
+	diff(t, "a kind without objects", []any{}, viewer.must(200, "GET", view+"&kinds=EnvoyFilter", "").member(t, "objects"))
+
+	var allowed []string
+	for _, name := range callers {
+		if s.withToken(issuer.Token(name)).status("GET", view, "") != 403 {
+			allowed = append(allowed, name)
+		}
+	}
+	diff(t, "the allowed callers", []string{"viewer", "viewer-everywhere", "editor", "editor-everywhere", "admin"}, allowed)
+	for query, status := range map[string]int{
+		"": 403, "?project=": 400, "?project=*": 403, "?project=shop2": 403, "?project=shop&project=shop2": 400,
+		"?project=shop&revision=1": 400, "?project=shop&watch=true": 400,
+	} {
+		diff(t, query, status, viewer.status("GET", edge1+"/bundle"+query, ""))
+	}
+	viewer.must(406, "GET", view, "", "Accept: application/gzip")
+}
