@@ -6,6 +6,8 @@ import (
 	"fmt"
 
 	"github.com/go-logr/logr"
+	"go.opentelemetry.io/contrib/propagators/b3"
+	"go.opentelemetry.io/contrib/propagators/jaeger"
 	"go.opentelemetry.io/otel"
 	"go.opentelemetry.io/otel/exporters/otlp/otlptrace/otlptracegrpc"
 	"go.opentelemetry.io/otel/propagation"
@@ -16,9 +18,10 @@ import (
 
 // startTracing sends spans to an OTLP collector such as Jaeger, if one is
 // configured. Without one, the traces that callers have begun still continue in the
-// node's outgoing calls (W3C Trace Context).
+// node's outgoing calls.
 func (n *Node) startTracing(ctx context.Context) error {
-	otel.SetTextMapPropagator(propagation.TraceContext{})
+	// EMCO sends B3 headers. If a request contains several formats, the last propagator wins.
+	otel.SetTextMapPropagator(propagation.NewCompositeTextMapPropagator(jaeger.Jaeger{}, b3.New(), propagation.TraceContext{}))
 	otel.SetErrorHandler(otel.ErrorHandlerFunc(func(err error) {
 		n.log.Warn("sending traces failed", "error", err.Error())
 	}))

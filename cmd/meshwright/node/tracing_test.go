@@ -109,3 +109,29 @@ func TestTraces(t *testing.T) {
 		}
 	}
 }
+
+// TestTraceHeaders checks that a request continues a trace in the formats of Zipkin and Jaeger, and that traceparent takes precedence.
+func TestTraceHeaders(t *testing.T) {
+	got, endpoint := startCollector(t)
+	c := testConfig(t)
+	c.OTLPEndpoint = endpoint
+	n, _ := startWithEntry(t, c, "one")
+
+	const trace, caller = "af7651916cd43dd8448eb211c80319c", "b7ad6b7169203331"
+	headersByTrace := map[string][]string{
+		"1" + trace: {"B3: 1" + trace + "-" + caller + "-1"},
+		"2" + trace: {"Uber-Trace-Id: 2" + trace + ":" + caller + ":0:1"},
+		"3" + trace: {"Traceparent: 00-3" + trace + "-" + caller + "-01", "B3: 4" + trace + "-" + caller + "-1"},
+	}
+	for _, headers := range headersByTrace {
+		mustCall(t, n, 200, "GET", tgURL, "", headers...)
+	}
+	mustStop(t, n) // flushes
+
+	want := []string{"GET " + intent.KindTrafficGroup.Template()}
+	for id, headers := range headersByTrace {
+		if spans := got.chains(id, caller); !slices.Equal(spans, want) {
+			t.Errorf("%q: the trace contains %q, want %q", headers, spans, want)
+		}
+	}
+}
