@@ -25,6 +25,11 @@ type Observer interface {
 	Observe(context.Context, *orchestratorpb.LifecycleEvent) error
 }
 
+// A Repeater is an Observer that can forget that the node is ready, so it receives that event repeatedly.
+type Repeater interface {
+	RepeatInterval() time.Duration
+}
+
 // Config configures a Reporter. All fields are required.
 type Config struct {
 	Observers  []Observer
@@ -115,7 +120,7 @@ func (r *Reporter) Run(ctx context.Context, ready <-chan struct{}) error {
 }
 
 // report sends an event to all observers at the same time. It returns when each has
-// taken the event, or ctx has ended.
+// taken the event and needs no repetition, or ctx has ended.
 func (r *Reporter) report(ctx context.Context, state orchestratorpb.LifecycleEvent_State) {
 	event := &orchestratorpb.LifecycleEvent{
 		Id: rand.Text(), State: state, Time: timestamppb.Now(),
@@ -123,7 +128,17 @@ func (r *Reporter) report(ctx context.Context, state orchestratorpb.LifecycleEve
 	}
 	var sending sync.WaitGroup
 	for _, o := range r.observers {
-		sending.Go(func() { r.send(ctx, o, event) })
+		sending.Go(func() {
+			o.update(func(last *response.OrchestratorStatus) {
+				*last = response.OrchestratorStatus{Name: last.Name, Event: strings.ToLower(state.String())}
+			})
+			r.send(ctx, o, event)
+			if repeater, ok := o.Observer.(Repeater); ok && state == orchestratorpb.LifecycleEvent_READY {
+				for backoff.Sleep(ctx, repeater.RepeatInterval()) {
+					r.send(ctx, o, event)
+				}
+			}
+		})
 	}
 	sending.Wait()
 }
@@ -131,9 +146,6 @@ func (r *Reporter) report(ctx context.Context, state orchestratorpb.LifecycleEve
 // send repeats an event until an observer has taken it, or ctx has ended.
 func (r *Reporter) send(ctx context.Context, o *observerState, event *orchestratorpb.LifecycleEvent) {
 	name := strings.ToLower(event.GetState().String())
-	o.update(func(last *response.OrchestratorStatus) {
-		*last = response.OrchestratorStatus{Name: last.Name, Event: name}
-	})
 	for pauses := backoff.New(time.Second/2, maxPause); ; {
 		attempt, cancel := context.WithTimeout(ctx, attemptTimeout)
 		err := o.Observe(attempt, event)
@@ -159,11 +171,14 @@ func (r *Reporter) record(o *observerState, event string, err error) {
 	o.update(func(report *response.OrchestratorStatus) {
 		last = *report
 		report.Taken, report.Error, report.At = err == nil, text, time.Now().UTC()
+		if last.Taken { // a repetition begins
+			report.Attempts = 0
+		}
 		report.Attempts++
 		now = *report
 	})
 	switch {
-	case err == nil:
+	case err == nil && !last.Taken:
 		r.Logger.Info("orchestrator was told of this node", "orchestrator", now.Name, "event", event, "attempts", now.Attempts)
 	case text != last.Error:
 		r.Logger.Warn("orchestrator could not be told of this node", "orchestrator", now.Name, "event", event, "error", text)

@@ -6,6 +6,7 @@ import (
 	"net"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/intentapi/emco/contextupdate"
@@ -50,7 +51,8 @@ func (c Config) observers() ([]lifecycle.Observer, error) {
 	}
 	if c.EMCOURL != "" {
 		out = append(out, &contextupdate.Registration{
-			URL: c.EMCOURL, Controller: c.EMCOController, Addr: c.EMCOControllerAddr, Priority: c.EMCOPriority, Credentials: c.orchestratorCredentials(),
+			URL: c.EMCOURL, Controller: c.EMCOController, Addr: c.EMCOControllerAddr, Priority: c.EMCOPriority,
+			Interval: 30 * time.Second, Credentials: c.orchestratorCredentials(),
 		})
 	}
 	return out, nil

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/url"
 	"strconv"
+	"time"
 
 	"github.com/meshwright/meshwright/api/orchestratorpb"
 	"github.com/meshwright/meshwright/internal/lifecycle"
@@ -15,12 +16,13 @@ import (
 
 // Registration tells EMCO's orchestrator about this controller whenever a node becomes
 // ready. All nodes register the same, and none removes it: another node may still serve.
-// It implements [lifecycle.Observer].
+// It implements [lifecycle.Observer] and [lifecycle.Repeater].
 type Registration struct {
-	URL         string // of the orchestrator's REST API
-	Controller  string // the name by which deployment intent groups choose this controller
-	Addr        string // the host:port at which the orchestrator reaches the controller
-	Priority    int    // the orchestrator calls controllers with a lower one first
+	URL         string        // of the orchestrator's REST API
+	Controller  string        // the name by which deployment intent groups choose this controller
+	Addr        string        // the host:port at which the orchestrator reaches the controller
+	Priority    int           // the orchestrator calls controllers with a lower one first
+	Interval    time.Duration // between registrations, because EMCO's users can delete a registration
 	Credentials lifecycle.Credentials
 }
 
@@ -46,6 +48,9 @@ func (r *Registration) Name() string {
 	}
 	return lifecycle.DisplayURL(u.JoinPath("v2", "controllers", r.Controller))
 }
+
+// RepeatInterval returns the time after which the controller registers again.
+func (r *Registration) RepeatInterval() time.Duration { return r.Interval }
 
 // Observe registers the controller if the event says that the node is ready.
 func (r *Registration) Observe(ctx context.Context, event *orchestratorpb.LifecycleEvent) error {
