@@ -44,6 +44,22 @@ func accessPointWarnings(st *state.State, service *intent.Object) []plan.Problem
 	return slices.Compact(w.warnings)
 }
 
+// outsideCallerWarnings warns of an exposed service whose ALLOW access points limit only its clients in the mesh.
+// EMCO's own traffic controller applies them to all callers.
+func outsideCallerWarnings(st *state.State, service *intent.Object) []plan.Problem {
+	isPublic := service.ServiceSpec().ExternalSupport && !st.ListsAddresses(service)
+	if !isPublic || !intent.RestrictsCallers(service) {
+		return nil
+	}
+	for client := range st.List(intent.KindClient, service.Path) {
+		if st.RestrictsClient(client) && st.HasAllowAccessPoint(client.Path) {
+			return []plan.Problem{plan.NewProblem(service.Path, "its ALLOW access points don't limit callers outside the mesh: "+
+				"add a client with cidrs (0.0.0.0/0 and ::/0 for everybody), and allow it the requests that those callers may make")}
+		}
+	}
+	return nil
+}
+
 // An accessPointWarner collects the warnings about the access points of one service.
 type accessPointWarner struct {
 	state    *state.State

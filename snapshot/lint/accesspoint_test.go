@@ -103,6 +103,36 @@ func TestAccessPointWarnings(t *testing.T) {
 	}
 }
 
+func TestOutsideCallerWarnings(t *testing.T) {
+	const (
+		group   = "/v2/projects/p/composite-apps/a/v1/deployment-intent-groups/g"
+		service = group + "/traffic-group-intents/tg/inbound-intents/in"
+		exposed = `,"externalSupport":true,"externalName":"api.example.com"`
+	)
+	warning := plan.NewProblem(service, "its ALLOW access points don't limit callers outside the mesh: "+
+		"add a client with cidrs (0.0.0.0/0 and ::/0 for everybody), and allow it the requests that those callers may make")
+	for _, test := range []struct {
+		service, cidrs, action string
+		want                   bool
+	}{
+		{exposed, "", "ALLOW", true},
+		{exposed, "", "DENY", false},
+		{exposed, `"0.0.0.0/0"`, "ALLOW", false},
+		{exposed + `,"external":{"clientsOnly":true}`, "", "ALLOW", false},
+		{exposed + `,"authorization":"open"`, "", "ALLOW", false},
+		{"", "", "ALLOW", false},
+	} {
+		st := fleettest.PutJSON(t, state.New(), 0, group, []byte(`{"spec":{"namespace":"shop"}}`))
+		st = fleettest.PutJSON(t, st, 1, group+"/traffic-group-intents/tg", []byte(`{"spec":{}}`))
+		st = fleettest.PutJSON(t, st, 2, service, []byte(`{"spec":{"app":"s","appLabel":"app=s","serviceName":"s","port":80,"protocol":"HTTP"`+test.service+`}}`))
+		st = fleettest.PutJSON(t, st, 3, service+"/clients/c", []byte(`{"spec":{"app":"c","appLabel":"app=c","namespaces":[],"cidrs":[`+test.cidrs+`]}}`))
+		st = fleettest.PutJSON(t, st, 4, service+"/clients/c/access-points/a", []byte(`{"spec":{"action":"`+test.action+`","url":["/status"],"access":["GET"]}}`))
+		if got := UnitWarnings(st, st.Get(service)); slices.Contains(got, warning) != test.want {
+			t.Errorf("%+v: the warnings are %v", test, got)
+		}
+	}
+}
+
 // TestDeniedPaths checks that a DENY access point also denies the other spellings of a
 // path, as far as Istio's patterns can.
 func TestDeniedPaths(t *testing.T) {

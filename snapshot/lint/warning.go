@@ -26,6 +26,7 @@ var warners = map[intent.Kind][]func(st *state.State, unit *intent.Object) []pla
 		longListWarnings,
 		missingClientWarnings,
 		accessPointWarnings,
+		outsideCallerWarnings,
 		overlappingSelectorWarnings,
 		targetPortWarnings,
 		ambientFailoverWarnings,
