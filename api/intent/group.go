@@ -23,6 +23,16 @@ type GroupSpec struct {
 	// GatewayAPI generates objects of the Kubernetes Gateway API instead of
 	// Istio's Gateway and VirtualService where they can express the same.
 	GatewayAPI bool `json:"gatewayApi,omitempty"`
+
+	// AppContexts are the deployments by EMCO whose pods may be running. See docs/design/emco-lifecycle.md.
+	AppContexts []AppContext `json:"appContexts,omitempty" max:"100"`
+}
+
+// AppContext refers to one deployment of a group in EMCO's etcd.
+type AppContext struct {
+	ID string `json:"id"`
+	// Active is true from when EMCO starts to install the apps until it starts to terminate the group.
+	Active bool `json:"active,omitempty"`
 }
 
 // Placement names the clusters on which one app runs: the listed ones and those
@@ -57,6 +67,9 @@ func (p *Placement) SplitIntentName() (placementIntent, appIntent string) {
 func (p *Placement) ClusterSelector() ClusterSelector {
 	return ClusterSelector{Clusters: p.Clusters, Selector: p.Selector}
 }
+
+// IsLeftToEMCO reports whether EMCO's orchestrator has placed the group's apps, or they are not placed yet.
+func (g *GroupSpec) IsLeftToEMCO() bool { return len(g.AppContexts) > 0 || len(g.Placements) == 0 }
 
 func (g *GroupSpec) normalize() {}
 

@@ -1110,6 +1110,17 @@ components:
                   selector: { $ref: '#/components/schemas/Selector', description: 'The app also runs on each cluster that has all of these labels, including clusters that are added later.' }
             serviceAccounts: { $ref: '#/components/schemas/StringMap', description: 'The Kubernetes service account of each app, by the app''s name. Policies and callers recognize the app''s pods by it.' }
             dataPlane: { type: string, enum: [sidecar, ambient, mixed], description: 'That of the apps in the namespace. The default is that of each cluster.' }
+            appContexts:
+              type: array
+              description: 'The deployments by EMCO whose pods may be running. Meshwright maintains this list, and removes the placements of a deployment once EMCO has uninstalled it.'
+              items:
+                type: object
+                required: [id]
+                additionalProperties: false
+                description: 'One deployment of the group.'
+                properties:
+                  id: { type: string, description: 'The ID of the app context in EMCO''s etcd.' }
+                  active: { type: boolean, description: 'True from when EMCO starts to install the apps until it starts to terminate the group.' }
             sidecarScope:
               type: boolean
               default: false

@@ -10,12 +10,13 @@ import (
 
 // checkConflicts returns an error with the violations in v, and those of the conflicts that a
 // transaction gives an intent. Existing conflicts pass, so that they never block a revocation.
+// The conflicts of a migration also pass.
 func (tx *txn) checkConflicts(o *intent.Object, v *field.Violations) error {
 	violations := v.All()
 	if conflicts := tx.next.FindConflicts(o); len(conflicts) > 0 {
 		existing := tx.base.FindConflicts(tx.base.Get(o.Path))
 		for _, c := range conflicts {
-			if !slices.ContainsFunc(existing, func(other state.Conflict) bool { return isWithin(c, other) }) {
+			if !c.IsMigration && !slices.ContainsFunc(existing, func(other state.Conflict) bool { return isWithin(c, other) }) {
 				violations = append(violations, c.Violations...)
 			}
 		}

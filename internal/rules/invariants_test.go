@@ -94,7 +94,7 @@ func checkInvariants(t testingT, s *state.State) {
 				}
 			}
 			if k == intent.KindService {
-				if other, ok := hosts[s.Host(o)]; ok && !intent.IsSameService(s.Get(other), o) {
+				if other, ok := hosts[s.Host(o)]; ok && !intent.IsSameService(s.Get(other), o) && !s.AreVersions(s.Get(other), o) {
 					t.Fatalf("host %s belongs to %s and %s", s.Host(o), other, o.Path)
 				}
 				for _, other := range s.IntentsOfService(o) {

@@ -47,7 +47,7 @@ func (tx *txn) checkService(in *intent.Object) error {
 		at.Add("the global name would be %s", msg)
 	}
 	for other := range tx.next.ServicesOwningHost(host) {
-		if !intent.IsSameService(in, tx.next.Get(other)) {
+		if !tx.mayShareHost(in, tx.next.Get(other)) {
 			at.Add("host %q is claimed by %s: choose another globalName, or add the port to that intent's ports", host, other)
 		}
 	}
@@ -78,6 +78,11 @@ func (tx *txn) checkService(in *intent.Object) error {
 		return err
 	}
 	return tx.checkRoutingRules(in)
+}
+
+// mayShareHost reports whether two services may have the same global name.
+func (tx *txn) mayShareHost(a, b *intent.Object) bool {
+	return intent.IsSameService(a, b) || tx.next.AreVersions(a, b)
 }
 
 // maxServiceSize limits the product of a service's lists. Each client namespace receives a copy of
@@ -133,7 +138,7 @@ func (tx *txn) checkKubernetesName(in *intent.Object, v *field.Violations) {
 		}
 	}
 	for other := range tx.next.Lookup(state.ByHost, spec.ServiceName+"."+namespace) {
-		if !intent.IsSameService(in, tx.next.Get(other)) {
+		if !tx.mayShareHost(in, tx.next.Get(other)) {
 			v.In("serviceName").Add("%s.%s, a Kubernetes name of the service, is the global name of %s", spec.ServiceName, namespace, other)
 		}
 	}

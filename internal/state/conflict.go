@@ -35,6 +35,8 @@ type Conflict struct {
 	Clusters []intent.Path // in path order
 	IsLost   bool          // the part is left out on these clusters
 
+	IsMigration bool // see [State.canMigrate]
+
 	Violations []field.Violation
 }
 
@@ -148,8 +150,13 @@ func (f *conflictFinder) compareOn(ours, theirs []intent.Path, part Part, other 
 
 	c := Conflict{Part: part, Clusters: CommonClusters(ours, theirs), IsLost: true, Violations: v.All()}
 	if other != nil {
-		c.Other = other.Path
-		c.IsLost = compareAge(f.state.oldestOwner(f.own, other, part), f.state.oldestOwner(other, f.own, part)) > 0
+		c.Other, c.IsMigration = other.Path, f.state.canMigrate(f.own, other)
+		order := compareAge(f.state.oldestOwner(f.own, other, part), f.state.oldestOwner(other, f.own, part))
+		if c.IsMigration { // one group wins all conflicts
+			ourGroup, theirGroup := f.state.Get(f.own.Path.Group()), f.state.Get(other.Path.Group())
+			order = cmp.Or(migrationRank(ourGroup)-migrationRank(theirGroup), compareAge(ourGroup, theirGroup))
+		}
+		c.IsLost = order > 0
 	}
 	f.found = append(f.found, c)
 }

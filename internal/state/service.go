@@ -25,6 +25,17 @@ func (s *State) ServerClusters(service *intent.Object) []intent.Path {
 	return s.ClustersOfApp(service.Path.Group(), service.ServiceSpec().App)
 }
 
+// ServiceClusters returns the clusters that run a service or one of its clients, in path order.
+func (s *State) ServiceClusters(service *intent.Object) []intent.Path {
+	lists := [][]intent.Path{s.ServerClusters(service)}
+	for _, in := range s.IntentsOfService(service) {
+		for client := range s.List(intent.KindClient, in.Path) {
+			lists = append(lists, s.ClientClusters(client))
+		}
+	}
+	return UniteClusters(lists...)
+}
+
 // ServicesWithSameName yields the other service intents with the same Kubernetes
 // service name and namespace, in path order.
 func (s *State) ServicesWithSameName(service *intent.Object) iter.Seq[*intent.Object] {
@@ -73,9 +84,14 @@ func (f *conflictFinder) findSameServiceName() {
 		if intent.IsSameService(f.own, other) {
 			continue
 		}
-		f.compare(ServicePart, other, func(v *field.Violations, cluster string) {
+		check := func(v *field.Violations, cluster string) {
 			v.In("serviceName").Add("service %s/%s on cluster %s is claimed by %s: intents that describe one service are in one group and have the same app",
 				f.state.Namespace(other.Path), other.ServiceSpec().ServiceName, cluster, other.Path)
-		})
+		}
+		if f.state.AreVersions(f.own, other) { // they may share the global name, which the clients' clusters receive too
+			f.compareOn(f.state.ServiceClusters(f.own), f.state.ServiceClusters(other), ServicePart, other, check)
+		} else {
+			f.compare(ServicePart, other, check)
+		}
 	}
 }

@@ -315,7 +315,7 @@ func findNameConflict(p *service, out *report) {
 // namesake returns a service intent of another service with the same Kubernetes name that concerns a cluster, or "".
 func namesake(st *state.State, svc, cluster *intent.Object) intent.Path {
 	for other := range st.ServicesWithSameName(svc) {
-		if !intent.IsSameService(svc, other) && Concerns(st, other, cluster) {
+		if !intent.IsSameService(svc, other) && !st.AreVersions(svc, other) && Concerns(st, other, cluster) {
 			return other.Path
 		}
 	}

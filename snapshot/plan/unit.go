@@ -28,13 +28,7 @@ func UnitClusters(st *state.State, unit *intent.Object) []intent.Path {
 	case *intent.DrainingRouteSpec:
 		return st.FormerServers(spec)
 	}
-	lists := [][]intent.Path{st.ServerClusters(unit)}
-	for _, in := range st.IntentsOfService(unit) {
-		for client := range st.List(intent.KindClient, in.Path) {
-			lists = append(lists, st.ClientClusters(client))
-		}
-	}
-	return state.UniteClusters(lists...)
+	return st.ServiceClusters(unit)
 }
 
 // GroupClusters lists the clusters on which a group's apps run, in path order.

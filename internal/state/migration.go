@@ -1,0 +1,40 @@
+package state
+
+import (
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+)
+
+// canMigrate reports whether two objects are services in groups between which EMCO can migrate: the groups
+// belong to the same composite app, and only EMCO places their apps. Both groups are placed during a migration,
+// so their services are allowed to conflict.
+func (s *State) canMigrate(a, b *intent.Object) bool {
+	if a.Kind() != intent.KindService || b.Kind() != intent.KindService {
+		return false
+	}
+	from, to := a.Path.Group(), b.Path.Group()
+	isSameApp := from.Project() == to.Project() && from.Segment(4) == to.Segment(4)
+	if from == to || !isSameApp {
+		return false
+	}
+	return s.Get(from).GroupSpec().IsLeftToEMCO() && s.Get(to).GroupSpec().IsLeftToEMCO()
+}
+
+// AreVersions reports whether two services are the same Kubernetes Service before and after a migration.
+func (s *State) AreVersions(a, b *intent.Object) bool {
+	hasSameName := a.ServiceSpec().ServiceName == b.ServiceSpec().ServiceName && s.Namespace(a.Path) == s.Namespace(b.Path)
+	return hasSameName && s.canMigrate(a, b)
+}
+
+// migrationRank orders the groups of a migration by how likely their pods are to be running. The lowest rank wins a conflict.
+func migrationRank(o *intent.Object) int {
+	group := o.GroupSpec()
+	switch {
+	case slices.ContainsFunc(group.AppContexts, func(c intent.AppContext) bool { return c.Active }):
+		return 0
+	case len(group.Placements) > 0:
+		return 1
+	}
+	return 2
+}
