@@ -6,6 +6,7 @@ import (
 
 	"github.com/meshwright/meshwright/clusters/draining"
 	"github.com/meshwright/meshwright/clusters/rollout"
+	"github.com/meshwright/meshwright/intentapi/emco/contextupdate"
 	"github.com/meshwright/meshwright/internal/lifecycle"
 	"github.com/meshwright/meshwright/raftstore"
 	"github.com/meshwright/meshwright/snapshot"
@@ -65,6 +66,10 @@ func (n *Node) runComponents(ctx context.Context) error {
 	n.runWhileLeader(ctx, "dnsupdate", n.dns.Run)
 	n.runWhileLeader(ctx, "generators", n.generators.Run)
 	n.runWhileLeader(ctx, "jwks", n.newJWKSUpdater().Run)
+	if c := n.config; c.EMCOEtcd != "" {
+		placements := &contextupdate.Reconciler{Store: n.store, Now: n.store.Now, Etcd: c.emcoEtcd(), Logger: n.componentLogger("emco")}
+		n.runWhileLeader(ctx, "emco", placements.Run)
+	}
 	if c := n.config; c.BackupDir != "" {
 		schedule := raftstore.BackupSchedule{Dir: c.BackupDir, Interval: c.BackupInterval, Keep: c.BackupKeep}
 		n.run(ctx, "backups", func(ctx context.Context) error { return n.store.RunBackups(ctx, schedule) })

@@ -20,7 +20,8 @@ func (n *Node) serveEMCO(srv *http.Server) {
 	}
 	calls := contextupdate.NewServer(contextupdate.Config{
 		API:    n.api,
-		Etcd:   contextupdate.Etcd{URLs: splitList(c.EMCOEtcd), User: c.EMCOEtcdUser, PasswordFile: c.EMCOEtcdPasswordFile, Credentials: c.orchestratorCredentials()},
+		Store:  n.store,
+		Etcd:   c.emcoEtcd(),
 		Logger: n.componentLogger("emco"), Registerer: n.registry,
 	})
 	others := srv.Handler
@@ -35,4 +36,8 @@ func (n *Node) serveEMCO(srv *http.Server) {
 	srv.Protocols.SetHTTP1(true)
 	srv.Protocols.SetHTTP2(true)
 	srv.Protocols.SetUnencryptedHTTP2(true) // gRPC without TLS
+}
+
+func (c Config) emcoEtcd() contextupdate.Etcd {
+	return contextupdate.Etcd{URLs: splitList(c.EMCOEtcd), User: c.EMCOEtcdUser, PasswordFile: c.EMCOEtcdPasswordFile, Credentials: c.orchestratorCredentials()}
 }

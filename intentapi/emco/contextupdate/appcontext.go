@@ -29,6 +29,7 @@ type Etcd struct {
 
 // appContext is the content of an app context about a deployment intent group.
 type appContext struct {
+	id         string
 	group      intent.GroupRef
 	namespace  string
 	placements []intent.Placement // in the order of the apps' names
@@ -50,9 +51,6 @@ const etcdTimeout = 5 * time.Second
 // readAppContext reads an app context. Calls are rare, so each has a client of its own:
 // that reads the credentials again, and keeps no connection open.
 func (e *Etcd) readAppContext(ctx context.Context, id string) (*appContext, error) {
-	if !contextID.MatchString(id) {
-		return nil, fmt.Errorf("%.30q is not the id of an app context", id)
-	}
 	ctx, cancel := context.WithTimeout(ctx, etcdTimeout)
 	defer cancel()
 	client, err := e.connect(ctx)
@@ -60,6 +58,13 @@ func (e *Etcd) readAppContext(ctx context.Context, id string) (*appContext, erro
 		return nil, fmt.Errorf("connect to the orchestrator's etcd: %w", err)
 	}
 	defer client.Close()
+	return readAppContext(ctx, client, id)
+}
+
+func readAppContext(ctx context.Context, client clientv3.KV, id string) (*appContext, error) {
+	if !contextID.MatchString(id) {
+		return nil, fmt.Errorf("%.30q is not the id of an app context", id)
+	}
 	root := "/context/" + id + "/"
 	meta, err := client.Get(ctx, root+"meta/")
 	if err != nil {
@@ -73,6 +78,7 @@ func (e *Etcd) readAppContext(ctx context.Context, id string) (*appContext, erro
 		return nil, fmt.Errorf("app context %s in the orchestrator's etcd: %w", id, err)
 	}
 	out := &appContext{
+		id:        id,
 		group:     intent.GroupRef{Project: group.Project, CompositeApp: group.CompositeApp, Version: group.Version, Group: group.DeploymentIntentGroup},
 		namespace: group.Namespace,
 	}
@@ -95,11 +101,11 @@ func (e *Etcd) readAppContext(ctx context.Context, id string) (*appContext, erro
 	return out, nil
 }
 
-// addKey adds the information of a key below app/. APP/cluster/PROVIDER+CLUSTER/ means that the
-// app runs on the cluster. Keys come in order.
+// addKey adds the information of a key below app/. APP/cluster/PROVIDER+CLUSTER/resource/instruction/order/ means that
+// the app runs on the cluster. Other keys don't: rsync also stores the status of later app contexts in the first one.
 func (a *appContext) addKey(key string) {
-	parts := strings.Split(key, "/")
-	if len(parts) != 4 || parts[1] != "cluster" || parts[3] != "" {
+	parts := strings.SplitN(key, "/", 4)
+	if len(parts) != 4 || parts[1] != "cluster" || parts[3] != "resource/instruction/order/" {
 		return
 	}
 	provider, cluster, ok := strings.Cut(parts[2], "+")
@@ -112,6 +118,32 @@ func (a *appContext) addKey(key string) {
 		a.placements = append(a.placements, intent.Placement{App: parts[0]})
 	}
 	a.placements[i].Clusters = append(a.placements[i].Clusters, intent.ClusterRef{ClusterProvider: provider, Cluster: cluster})
+}
+
+// An rsyncEvent is a task for rsync, the EMCO service that installs and uninstalls apps.
+type rsyncEvent struct {
+	Event  string // Instantiate, Update, UpdateDelete or Terminate
+	Status string // Pending, Done, Error or Skip
+	UCID   string // for UpdateDelete, the app context that replaces this one
+}
+
+// readLastEvent returns the last event in rsync's queue for an app context that rsync has not skipped. It returns nil
+// if there is no queue. The key status/ would not do, because it is stale while an event waits in the queue.
+func readLastEvent(ctx context.Context, client clientv3.KV, id string) (*rsyncEvent, error) {
+	stored, err := client.Get(ctx, "/context/"+id+"/rsync/AppContextEventQueue/")
+	if err != nil || len(stored.Kvs) == 0 {
+		return nil, err
+	}
+	var queue struct{ AcQueue []rsyncEvent }
+	if err := json.Unmarshal(stored.Kvs[0].Value, &queue); err != nil {
+		return nil, fmt.Errorf("decode rsync's queue for app context %s: %w", id, err)
+	}
+	for _, event := range slices.Backward(queue.AcQueue) {
+		if event.Status != "Skip" {
+			return &event, nil
+		}
+	}
+	return &rsyncEvent{}, nil
 }
 
 func (e *Etcd) connect(ctx context.Context) (*clientv3.Client, error) {

@@ -7,5 +7,6 @@
 // orchestrator's etcd. It says on which clusters each app will run, which Meshwright stores
 // as the group's placements: the server writes them through the write pipeline,
 // in the name of whoever called, and then the group's traffic intents have effect
-// there. Before the apps are uninstalled, the server removes the placements again.
+// there. After the apps are uninstalled, the [Reconciler] removes the placements again.
+// See docs/design/emco-lifecycle.md.
 package contextupdate

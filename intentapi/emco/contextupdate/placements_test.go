@@ -1,15 +1,24 @@
 package contextupdate
 
 import (
+	"reflect"
 	"testing"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 func TestUpdateKeepsDataPlane(t *testing.T) {
-	stored := &intent.GroupSpec{Placements: []intent.Placement{{App: "cart", DataPlane: intent.Ambient}}}
-	app := &appContext{placements: []intent.Placement{{App: "cart"}}}
-	if got, err := app.desiredPlacements(nil, "", stored); err != nil || !samePlacements(got, stored.Placements) {
-		t.Errorf("the placements become %+v, error %v", got, err)
+	on := func(cluster string) []intent.ClusterRef {
+		return []intent.ClusterRef{{ClusterProvider: "edge", Cluster: cluster}}
+	}
+	stored := []intent.Placement{{App: "cart", DataPlane: intent.Ambient, Clusters: on("a")}}
+	needed := []intent.Placement{{App: "cart", Clusters: on("b")}}
+	want := []intent.Placement{{App: "cart", DataPlane: intent.Ambient, Clusters: on("b")}}
+	if got := narrowPlacements(state.New(), unitePlacements(stored, needed), needed); !reflect.DeepEqual(got, want) {
+		t.Errorf("the placements become %+v, want %+v", got, want)
+	}
+	if got := narrowPlacements(state.New(), stored, needed); got != nil {
+		t.Errorf("narrowing adds the placements %+v", got)
 	}
 }

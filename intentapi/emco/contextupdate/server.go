@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"path"
 	"runtime/debug"
+	"slices"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"google.golang.org/grpc"
@@ -16,9 +17,11 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/meshwright/meshwright/api/contextupdatepb"
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/intentapi"
+	"github.com/meshwright/meshwright/intentapi/pipeline"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/unarystream"
 )
@@ -26,6 +29,7 @@ import (
 // Config configures a Server. All fields are required.
 type Config struct {
 	API        *intentapi.API
+	Store      pipeline.Store
 	Etcd       Etcd
 	Logger     *slog.Logger
 	Registerer prometheus.Registerer
@@ -95,7 +99,7 @@ func (s *Server) intercept(receiver any, stream grpc.ServerStream, info *grpc.St
 	return handler(receiver, stream)
 }
 
-// UpdateAppContext places the apps of a deployment intent group as an app context says.
+// UpdateAppContext adds the placements of an app context to its deployment intent group.
 // If the configuration of a cluster can't be generated then, the group keeps the
 // placements that it had: the orchestrator installs nothing.
 func (s *Server) UpdateAppContext(ctx context.Context, req *contextupdatepb.ContextUpdateRequest) (*contextupdatepb.ContextUpdateResponse, error) {
@@ -104,14 +108,14 @@ func (s *Server) UpdateAppContext(ctx context.Context, req *contextupdatepb.Cont
 	return &contextupdatepb.ContextUpdateResponse{AppContextUpdated: done, AppContextUpdateMessage: text}, err
 }
 
-// TerminateAppContext removes the placements of a deployment intent group.
+// TerminateAppContext records that a deployment intent group is being terminated. Its pods are still running.
 func (s *Server) TerminateAppContext(ctx context.Context, req *contextupdatepb.TerminateRequest) (*contextupdatepb.TerminateResponse, error) {
 	text, err := s.terminate(ctx, req.GetAppContext())
 	done, text, err := s.finish(ctx, "TerminateAppContext", req.GetAppContext(), text, err)
 	return &contextupdatepb.TerminateResponse{AppContextTerminated: done, AppContextTerminatedMessage: text}, err
 }
 
-// PostEvent says how far the delivery has come. Before that it makes the placements match
+// PostEvent says how far the delivery has come. Before that it adds the placements of
 // the app context: after a rollback, it is the only call.
 func (s *Server) PostEvent(ctx context.Context, req *contextupdatepb.PostEventRequest) (*contextupdatepb.PostEventResponse, error) {
 	var text string
@@ -152,21 +156,28 @@ func (s *Server) update(ctx context.Context, req *contextupdatepb.ContextUpdateR
 	if err != nil {
 		return "", err
 	}
-	groups, err := s.affectedGroups(ctx, app, req.GetUpdateFromAppContext())
+	earlier, err := s.readEarlier(ctx, req.GetUpdateFromAppContext())
 	if err != nil {
 		return "", err
 	}
-	changes, err := place(ctx, groups, func(st *state.State, group intent.Path, stored *intent.GroupSpec) ([]intent.Placement, error) {
-		if group != app.group.Path() { // the apps migrate away from it
-			return nil, nil
+	groups := []intent.Path{app.group.Path()}
+	if earlier != nil && earlier.group != app.group {
+		groups = append(groups, earlier.group.Path())
+	}
+
+	changes, err := editGroups(ctx, groups, func(st *state.State, group intent.Path, spec *intent.GroupSpec) error {
+		if earlier != nil && group == earlier.group.Path() {
+			earlier.trackIn(spec)
 		}
-		placements, err := app.desiredPlacements(st, group, stored)
-		return placements, cmp.Or(err, checkTrafficGroup(st, group, req.GetIntentName()))
+		if group != app.group.Path() {
+			return nil
+		}
+		return cmp.Or(app.addTo(spec, false), checkTrafficGroup(st, group, req.GetIntentName()))
 	})
 	if err != nil {
 		return "", err
 	}
-	text, err := describeDelivery(ctx, app)
+	text, err := s.describeDelivery(ctx, app, earlier != nil)
 	if err == nil {
 		return text, nil
 	}
@@ -176,21 +187,16 @@ func (s *Server) update(ctx context.Context, req *contextupdatepb.ContextUpdateR
 	return "", err
 }
 
-// affectedGroups returns the group of app, and the group of an earlier app context if the apps migrate from there.
-// The orchestrator does not terminate the earlier context. If there is none, it says "<nil>".
-func (s *Server) affectedGroups(ctx context.Context, app *appContext, earlier string) ([]intent.Path, error) {
-	groups := []intent.Path{app.group.Path()}
-	if !contextID.MatchString(earlier) {
-		return groups, nil
+// readEarlier returns the app context that an update or a migration replaces, or nil. If there is none, EMCO sends "<nil>".
+func (s *Server) readEarlier(ctx context.Context, id string) (*appContext, error) {
+	if !contextID.MatchString(id) {
+		return nil, nil
 	}
-	old, err := s.Etcd.readAppContext(ctx, earlier)
-	if errors.Is(err, errNoAppContext) || err == nil && old.group == app.group {
-		return groups, nil
+	app, err := s.Etcd.readAppContext(ctx, id)
+	if errors.Is(err, errNoAppContext) {
+		return nil, nil
 	}
-	if err != nil {
-		return nil, err
-	}
-	return append(groups, old.group.Path()), nil
+	return app, err
 }
 
 func (s *Server) confirm(ctx context.Context, id string) (string, error) {
@@ -198,10 +204,11 @@ func (s *Server) confirm(ctx context.Context, id string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if _, err := place(ctx, []intent.Path{app.group.Path()}, app.desiredPlacements); err != nil {
+	activate := func(_ *state.State, _ intent.Path, spec *intent.GroupSpec) error { return app.addTo(spec, true) }
+	if _, err := editGroups(ctx, []intent.Path{app.group.Path()}, activate); err != nil {
 		return "", err
 	}
-	return describeDelivery(ctx, app)
+	return s.describeDelivery(ctx, app, true)
 }
 
 func (s *Server) terminate(ctx context.Context, id string) (string, error) {
@@ -209,8 +216,19 @@ func (s *Server) terminate(ctx context.Context, id string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if _, err := place(ctx, []intent.Path{app.group.Path()}, noPlacements); err != nil {
+	deactivate := func(_ *state.State, _ intent.Path, spec *intent.GroupSpec) error {
+		if spec == nil {
+			return nil
+		}
+		app.trackIn(spec)
+		spec.AppContexts = slices.Clone(spec.AppContexts)
+		for i := range spec.AppContexts {
+			spec.AppContexts[i].Active = false
+		}
+		return nil
+	}
+	if _, err := editGroups(ctx, []intent.Path{app.group.Path()}, deactivate); err != nil {
 		return "", err
 	}
-	return string(app.group.Path()) + " has no placements any more, so its traffic intents have no effect", nil
+	return document.Name(app.group.Path()) + " keeps its placements until its apps are uninstalled", nil
 }

@@ -30,14 +30,26 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/grpctest"
 	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
-const groupsURL = "/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/"
+// groupURL returns the path of a group. The group green belongs to the next version of the composite app.
+func groupURL(name string) string {
+	return "/v2/projects/shop/composite-apps/store/" + versionOf(name) + "/deployment-intent-groups/" + name
+}
+
+func versionOf(group string) string {
+	if group == "green" {
+		return "v2"
+	}
+	return "v1"
+}
 
 // fleet is a node with three clusters, and a client of its REST API. The gateway of
 // shop-3 has no address.
 type fleet struct {
 	t      *testing.T
+	config node.Config
 	node   *node.Node
 	scheme string
 	client *http.Client
@@ -54,6 +66,7 @@ func startFleet(t *testing.T, configure func(*node.Config)) *fleet {
 	if configure != nil {
 		configure(&c)
 	}
+	f.config = c
 	var err error
 	if f.node, err = node.Start(t.Context(), c); err != nil {
 		t.Fatal(err)
@@ -97,17 +110,17 @@ func (f *fleet) createIntents(group string) {
 	for i, addresses := range []string{`"192.0.2.10"`, `"192.0.2.20"`, ``} {
 		f.put(fmt.Sprintf("/v2/cluster-providers/edge/clusters/shop-%d", i+1), fmt.Sprintf(`{"region":"eu","zone":"eu-1","network":"shop-%d","authorities":["shop-%d.example"],"gateways":[{"name":"eastwest","role":"eastwest","addresses":[%s]}]}`, i+1, i+1, addresses))
 	}
-	f.put(groupsURL+group, `{"namespace":"shop","serviceAccounts":{"catalog":"catalog"}}`)
-	f.put(groupsURL+group+"/traffic-group-intents/web", `{}`)
-	service := groupsURL + group + "/traffic-group-intents/web/inbound-intents/catalog"
-	f.put(service, fmt.Sprintf(`{"app":"catalog","appLabel":"app=catalog","serviceName":"catalog-%s","port":8080,"protocol":"HTTP"}`, group))
+	f.put(groupURL(group), `{"namespace":"shop","serviceAccounts":{"catalog":"catalog"}}`)
+	f.put(groupURL(group)+"/traffic-group-intents/web", `{}`)
+	service := groupURL(group) + "/traffic-group-intents/web/inbound-intents/catalog"
+	f.put(service, `{"app":"catalog","appLabel":"app=catalog","serviceName":"catalog","port":8080,"targetPort":8080,"protocol":"HTTP"}`)
 	f.put(service+"/clients/frontend", `{"app":"frontend","appLabel":"app=frontend","serviceName":"frontend","namespaces":[],"cidrs":[]}`)
 }
 
 // placements returns the clusters of each app of a group.
 func (f *fleet) placements(group string) string {
 	f.t.Helper()
-	code, text := f.call("GET", groupsURL+group, "")
+	code, text := f.call("GET", groupURL(group), "")
 	var body struct {
 		Spec struct {
 			ServiceAccounts map[string]string
@@ -127,63 +140,200 @@ func (f *fleet) placements(group string) string {
 	return strings.Join(out, " ")
 }
 
-// reaches reports whether a cluster has the configuration to call the catalog of a group.
-func (f *fleet) reaches(cluster, group string) bool {
+// bundle returns the objects of some kinds that a cluster receives.
+func (f *fleet) bundle(cluster, kinds string) string {
 	f.t.Helper()
-	code, text := f.call("GET", "/v2/cluster-providers/edge/clusters/"+cluster+"/bundle", "")
+	code, text := f.call("GET", "/v2/cluster-providers/edge/clusters/"+cluster+"/bundle?kinds="+kinds, "")
 	if code != http.StatusOK {
 		f.t.Fatalf("bundle of %s: %d %s", cluster, code, text)
 	}
-	return strings.Contains(text, "catalog-"+group+".shop.mesh.internal")
+	return text
+}
+
+// routedGroups returns the groups whose ServiceEntries define the catalog's global name on a cluster.
+func (f *fleet) routedGroups(cluster string) string {
+	f.t.Helper()
+	entries := f.bundle(cluster, "ServiceEntry")
+	return strings.Join(slices.DeleteFunc([]string{"blue", "green"}, func(group string) bool {
+		return !strings.Contains(entries, "catalog.shop.mesh.internal") || !strings.Contains(entries, group)
+	}), " ")
+}
+
+// bothPlacements returns the placements of the groups blue and green.
+func (f *fleet) bothPlacements() string { return f.placements("blue") + "|" + f.placements("green") }
+
+func (f *fleet) awaitPlacements(want string) {
+	f.t.Helper()
+	wait.Until(f.t, "the placements", func() error {
+		if got := f.bothPlacements(); got != want {
+			return fmt.Errorf("got %q, want %q", got, want)
+		}
+		return nil
+	})
+}
+
+// awaitReconciler waits for a whole pass of the reconciler, until it removes a deleted app context from the last group.
+func (f *fleet) awaitReconciler() {
+	f.t.Helper()
+	const last = "/v2/projects/zoo/composite-apps/a/v1/deployment-intent-groups/g"
+	f.put(last, `{"namespace":"zoo","appContexts":[{"id":"1"}]}`)
+	wait.True(f.t, "the reconciler has run", func() bool {
+		_, text := f.call("GET", last, "")
+		return !strings.Contains(text, "appContexts")
+	})
+}
+
+func (f *fleet) must(err error) {
+	f.t.Helper()
+	if err != nil {
+		f.t.Fatal(err)
+	}
 }
 
 func newGroup(name string, clusters map[string][]string) *emcotest.Group {
-	return &emcotest.Group{Project: "shop", CompositeApp: "store", Version: "v1", Name: name, Namespace: "shop", Intent: "web", Clusters: clusters}
+	return &emcotest.Group{Project: "shop", CompositeApp: "store", Version: versionOf(name), Name: name, Namespace: "shop", Intent: "web", Clusters: clusters}
 }
 
 // TestLifeOfAGroup has the orchestrator instantiate, update, roll back, migrate and
 // terminate deployment intent groups.
 func TestLifeOfAGroup(t *testing.T) {
+	t.Parallel()
 	f := startFleet(t, nil)
 	emco := f.orchestrator(insecure.NewCredentials())
 	f.createIntents("blue")
 	f.createIntents("green")
 	blue := newGroup("blue", map[string][]string{"catalog": {"edge+shop-1"}, "frontend": {"edge+shop-2"}})
 	green := newGroup("green", map[string][]string{"catalog": {"edge+shop-2"}, "frontend": {"edge+shop-1"}})
+	const narrow, wide, moved = "catalog[{shop-1}] frontend[{shop-2}]|", "catalog[{shop-1} {shop-2}] frontend[{shop-2}]|", "catalog[{shop-2}] frontend[{shop-1}]"
 	for _, step := range []struct {
-		name        string
-		do          func() error
-		blue, green string // placements
-		calls       string // the group whose catalog shop-2 can call
+		name                    string
+		do                      func() error
+		during, after           string // the placements before and after rsync is done
+		callsDuring, callsAfter string // the group whose catalog shop-2 calls
 	}{
-		{"instantiate", func() error { return emco.Instantiate(t.Context(), blue) }, "catalog[{shop-1}] frontend[{shop-2}]", "", "blue"},
+		{"instantiate", func() error { return emco.Instantiate(t.Context(), blue) }, narrow, narrow, "blue", "blue"},
 		{"update", func() error {
 			blue.Clusters = map[string][]string{"catalog": {"edge+shop-1", "edge+shop-2"}, "frontend": {"edge+shop-2"}}
 			return emco.Update(t.Context(), blue)
-		}, "catalog[{shop-1} {shop-2}] frontend[{shop-2}]", "", "blue"},
-		{"roll back", func() error { return emco.Rollback(t.Context(), blue) }, "catalog[{shop-1}] frontend[{shop-2}]", "", "blue"},
-		{"migrate", func() error { return emco.Migrate(t.Context(), blue, green) }, "", "catalog[{shop-2}] frontend[{shop-1}]", "green"},
-		{"terminate", func() error { return emco.Terminate(t.Context(), green) }, "", "", ""},
-		{"instantiate again", func() error { return emco.Instantiate(t.Context(), blue) }, "catalog[{shop-1} {shop-2}] frontend[{shop-2}]", "", "blue"},
+		}, wide, wide, "blue", "blue"},
+		{"roll back", func() error { return emco.Rollback(t.Context(), blue) }, wide, narrow, "blue", "blue"},
+		{"migrate", func() error { return emco.Migrate(t.Context(), blue, green) }, narrow + moved, "|" + moved, "blue", "green"},
+		{"terminate", func() error { return emco.Terminate(t.Context(), green) }, "|" + moved, "|", "green", ""},
+		{"instantiate again", func() error { return emco.Instantiate(t.Context(), blue) }, wide, wide, "blue", "blue"},
 	} {
 		if err := step.do(); err != nil {
 			t.Fatalf("%s: %v", step.name, err)
 		}
-		if got := f.placements("blue"); got != step.blue {
-			t.Errorf("%s: the group blue has the placements %q, want %q", step.name, got, step.blue)
+		if got, calls := f.bothPlacements(), f.routedGroups("shop-2"); got != step.during || calls != step.callsDuring {
+			t.Errorf("%s: the placements are %q and shop-2 calls %q, want %q and %q", step.name, got, calls, step.during, step.callsDuring)
 		}
-		if got := f.placements("green"); got != step.green {
-			t.Errorf("%s: the group green has the placements %q, want %q", step.name, got, step.green)
-		}
-		for _, group := range []string{"blue", "green"} {
-			if got := f.reaches("shop-2", group); got != (group == step.calls) {
-				t.Errorf("%s: shop-2 can call the catalog of %s: %t", step.name, group, got)
-			}
+		f.must(emco.Sync(t.Context(), blue, green))
+		f.awaitPlacements(step.after)
+		if got := f.routedGroups("shop-2"); got != step.callsAfter {
+			t.Errorf("%s: in the end shop-2 calls %q, want %q", step.name, got, step.callsAfter)
 		}
 	}
 	if first := emco.Events[0]; !strings.Contains(first, "cluster edge/shop-1: Pending") {
 		t.Errorf("after the first installation, the orchestrator hears %q", first)
 	}
+}
+
+// TestFailedMigration checks that the running group keeps its policies and routes if EMCO refuses a migration after
+// its call, even though the other group is older.
+func TestFailedMigration(t *testing.T) {
+	t.Parallel()
+	f := startFleet(t, nil)
+	emco := f.orchestrator(insecure.NewCredentials())
+	f.createIntents("green")
+	f.createIntents("blue")
+	blue := newGroup("blue", map[string][]string{"catalog": {"edge+shop-1"}, "frontend": {"edge+shop-2"}})
+	green := newGroup("green", map[string][]string{"catalog": {"edge+shop-2"}, "frontend": {"edge+shop-2"}})
+	f.must(errors.Join(emco.Instantiate(t.Context(), blue), emco.Sync(t.Context(), blue)))
+	if err := emco.Instantiate(t.Context(), green); err == nil {
+		t.Error("both versions can be instantiated without a migration")
+	}
+
+	emco.FailAfterCall = true
+	if err := emco.Migrate(t.Context(), blue, green); !errors.Is(err, emcotest.ErrAfterCall) {
+		t.Fatal(err)
+	}
+	f.awaitReconciler()
+	f.awaitPlacements("catalog[{shop-1}] frontend[{shop-2}]|catalog[{shop-2}] frontend[{shop-2}]")
+	for _, cluster := range []string{"shop-1", "shop-2"} {
+		if got := f.routedGroups(cluster); got != "blue" {
+			t.Errorf("%s routes to %q, want blue", cluster, got)
+		}
+		if got := f.bundle(cluster, "AuthorizationPolicy"); !strings.Contains(got, `"app":"catalog"`) {
+			t.Errorf("%s has no policy for the catalog: %s", cluster, got)
+		}
+	}
+}
+
+// TestMigrationInPlace migrates an exposed service without moving its pods.
+func TestMigrationInPlace(t *testing.T) {
+	t.Parallel()
+	f := startFleet(t, nil)
+	emco := f.orchestrator(insecure.NewCredentials())
+	for _, group := range []string{"blue", "green"} {
+		f.createIntents(group)
+		f.put(groupURL(group)+"/traffic-group-intents/web/inbound-intents/catalog",
+			`{"app":"catalog","appLabel":"app=catalog","serviceName":"catalog","port":8080,"protocol":"HTTP","externalSupport":true,"externalName":"shop.example"}`)
+	}
+	f.put("/v2/cluster-providers/edge/clusters/web", `{"gateways":[{"name":"ingress","role":"ingress","addresses":["192.0.2.30"]}]}`)
+	clusters := map[string][]string{"catalog": {"edge+web"}, "frontend": {"edge+web"}}
+	blue, green := newGroup("blue", clusters), newGroup("green", clusters)
+	checkOwner := func(want, other string) {
+		t.Helper()
+		for _, kind := range []string{"ServiceEntry", "Gateway", "VirtualService"} {
+			if got := f.bundle("web", kind); !strings.Contains(got, want) || strings.Contains(got, other) {
+				t.Errorf("each %s should belong to %s: %s", kind, want, got)
+			}
+		}
+	}
+
+	f.must(emco.Instantiate(t.Context(), blue))
+	f.must(emco.Migrate(t.Context(), blue, green))
+	checkOwner("blue", "green")
+	f.must(emco.Sync(t.Context(), blue, green))
+	f.awaitPlacements("|catalog[{web}] frontend[{web}]")
+	checkOwner("green", "blue")
+
+	// Only EMCO may place groups that share a host name.
+	const manual = `{"metadata":{"name":"green"},"spec":{"namespace":"shop","placements":[{"app":"catalog","clusters":[{"clusterProvider":"edge","cluster":"web"}]}]}}`
+	if code, text := f.call("PUT", groupURL("green")+"?confirm=true", manual); code != http.StatusConflict {
+		t.Errorf("placing a version manually: %d %s", code, text)
+	}
+	for _, app := range []string{"bank/composite-apps/store", "shop/composite-apps/other"} {
+		group := "/v2/projects/" + app + "/v1/deployment-intent-groups/blue"
+		f.put(group, `{"namespace":"shop"}`)
+		f.put(group+"/traffic-group-intents/web", `{}`)
+		const service = `{"metadata":{"name":"catalog"},"spec":{"app":"catalog","appLabel":"app=catalog","serviceName":"catalog","port":8080,"protocol":"HTTP"}}`
+		if code, text := f.call("POST", group+"/traffic-group-intents/web/inbound-intents", service); code != http.StatusConflict {
+			t.Errorf("the same host name in %s: %d %s", app, code, text)
+		}
+	}
+}
+
+// TestSlowTermination checks that pods keep their policies while rsync can't reach their cluster, and that a
+// restarted node completes the termination.
+func TestSlowTermination(t *testing.T) {
+	t.Parallel()
+	f := startFleet(t, func(c *node.Config) { c.RaftAddr = process.FreeAddr(t) })
+	emco := f.orchestrator(insecure.NewCredentials())
+	f.createIntents("blue")
+	f.createIntents("green")
+	blue := newGroup("blue", map[string][]string{"catalog": {"edge+shop-1"}, "frontend": {"edge+shop-2"}})
+	f.must(errors.Join(emco.Instantiate(t.Context(), blue), emco.Sync(t.Context(), blue), emco.Terminate(t.Context(), blue)))
+
+	f.must(f.node.Stop())
+	restarted, err := node.Start(t.Context(), f.config)
+	f.must(err)
+	f.node = restarted
+	f.awaitReconciler()
+	f.awaitPlacements("catalog[{shop-1}] frontend[{shop-2}]|")
+
+	f.must(emco.Sync(t.Context(), blue))
+	f.awaitPlacements("|")
 }
 
 // TestRejections checks that the orchestrator hears why a group can't have effect, and
@@ -280,7 +430,7 @@ func TestCredentials(t *testing.T) {
 			t.Errorf("a large request of caller %q: %v, want %v", name, err, want)
 		}
 	}
-	if _, history := f.call("GET", groupsURL+"blue/history", ""); !strings.Contains(history, `"emco"`) {
+	if _, history := f.call("GET", groupURL("blue")+"/history", ""); !strings.Contains(history, `"emco"`) {
 		t.Errorf("the history of the group does not name the orchestrator: %s", history)
 	}
 
@@ -296,7 +446,7 @@ func TestCredentials(t *testing.T) {
 		}
 	}
 	slices.Sort(audited)
-	want := []string{"200 emco [PUT " + groupsURL + "blue]", "401  []", "403 neighbor []", "403 stranger []", "403 viewer []"}
+	want := []string{"200 emco [PUT " + groupURL("blue") + "]", "401  []", "403 neighbor []", "403 stranger []", "403 viewer []"}
 	if !slices.Equal(audited, want) {
 		t.Errorf("the audit log has %q, want %q", audited, want)
 	}

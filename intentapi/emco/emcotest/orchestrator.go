@@ -3,6 +3,7 @@ package emcotest
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"strconv"
 
@@ -22,19 +23,28 @@ type Group struct {
 	contexts []string // ids of its app contexts, the current one last
 }
 
-// Orchestrator instantiates, updates and terminates deployment intent groups.
+// Orchestrator instantiates, updates and terminates deployment intent groups. An operation only queues the work for
+// rsync: see [Orchestrator.Sync].
 type Orchestrator struct {
 	etcd       *clientv3.Client
 	controller contextupdatepb.ContextupdateClient
 	lastID     int
+	queues     map[string][]*event // of rsync, by app context
+
+	// FailAfterCall makes an operation fail after the controller has accepted it, as a migration to an unapproved group does.
+	// The new app context stays in etcd.
+	FailAfterCall bool
 
 	// Events has the text of the answer to each PostEvent. EMCO only logs them.
 	Events []string
 }
 
+// ErrAfterCall is the error of an operation with FailAfterCall.
+var ErrAfterCall = errors.New("the orchestrator failed after it had called its controllers")
+
 // New returns an orchestrator with its etcd and the connection to one controller.
 func New(etcd *clientv3.Client, controller grpc.ClientConnInterface) *Orchestrator {
-	return &Orchestrator{etcd: etcd, controller: contextupdatepb.NewContextupdateClient(controller), lastID: 4_800_000_000_000_000_000}
+	return &Orchestrator{etcd: etcd, controller: contextupdatepb.NewContextupdateClient(controller), queues: map[string][]*event{}, lastID: 4_800_000_000_000_000_000}
 }
 
 // Instantiate installs a group. If the controller refuses, it installs nothing.
@@ -63,7 +73,11 @@ func (o *Orchestrator) Migrate(ctx context.Context, from, to *Group) error {
 
 // Rollback brings an installed group back to the app context before the current one.
 func (o *Orchestrator) Rollback(ctx context.Context, g *Group) error {
-	g.contexts = append(g.contexts, g.contexts[len(g.contexts)-2])
+	from, to := g.contexts[len(g.contexts)-1], g.contexts[len(g.contexts)-2]
+	g.contexts = append(g.contexts, to)
+	if err := o.enqueueUpdate(ctx, from, to); err != nil {
+		return err
+	}
 	return o.postEvent(ctx, g, contextupdatepb.EventType_UPDATE)
 }
 
@@ -75,6 +89,9 @@ func (o *Orchestrator) Terminate(ctx context.Context, g *Group) error {
 	}
 	if !answer.GetAppContextTerminated() {
 		return fmt.Errorf("ContextUpdate Failed: %s", answer.GetAppContextTerminatedMessage())
+	}
+	if err := o.enqueue(ctx, g.contexts[len(g.contexts)-1], "Terminate", ""); err != nil {
+		return err
 	}
 	return o.postEvent(ctx, g, contextupdatepb.EventType_TERMINATE)
 }
@@ -95,8 +112,15 @@ func (o *Orchestrator) replaceContext(ctx context.Context, g *Group, earlier str
 		_, _ = o.etcd.Delete(ctx, "/context/"+id+"/", clientv3.WithPrefix()) // EMCO ignores this error, too
 		return err
 	}
+	if o.FailAfterCall {
+		return ErrAfterCall
+	}
+
 	g.contexts = append(g.contexts, id)
-	return nil
+	if earlier == "<nil>" {
+		return o.enqueue(ctx, id, "Instantiate", "")
+	}
+	return errors.Join(o.writeStatusKeys(ctx, g), o.enqueueUpdate(ctx, earlier, id))
 }
 
 // writeContext writes an app context as EMCO does: each value is JSON.
@@ -108,7 +132,6 @@ func (o *Orchestrator) writeContext(ctx context.Context, id string, g *Group) er
 			"Project": g.Project, "CompositeApp": g.CompositeApp, "Version": g.Version, "Release": "r1", "DeploymentIntentGroup": g.Name,
 			"Namespace": g.Namespace, "Level": "0", "ChildContextIDs": nil, "LogicalCloud": "default", "LogicalCloudNamespace": "", "LogicalCloudLevel": "",
 		},
-		root + "status/":                    map[string]string{"Status": "Created"},
 		root + "app/instruction/order/":     `{"apporder":[]}`,
 		root + "app/instruction/dependency": `{"appdependency":{}}`,
 	}
@@ -122,6 +145,10 @@ func (o *Orchestrator) writeContext(ctx context.Context, id string, g *Group) er
 			values[at+"resource/instruction/order/"] = `{"resorder":[]}`
 		}
 	}
+	return o.put(ctx, values)
+}
+
+func (o *Orchestrator) put(ctx context.Context, values map[string]any) error {
 	for key, value := range values {
 		text, err := json.Marshal(value)
 		if err != nil {

@@ -1,0 +1,175 @@
+package contextupdate
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"slices"
+	"time"
+
+	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"github.com/meshwright/meshwright/api/document"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/intentapi/pipeline"
+	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/backoff"
+	"github.com/meshwright/meshwright/internal/rules"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+const (
+	reconcileInterval = 2 * time.Second
+	// abandonAfter is how long EMCO may take to pass a new app context to rsync. It waits 10 s for each controller.
+	abandonAfter = 5 * time.Minute
+)
+
+// A Reconciler removes the placements of the app contexts that EMCO has uninstalled or abandoned. All fields are required.
+type Reconciler struct {
+	Store  pipeline.Store
+	Now    func() time.Time
+	Etcd   Etcd
+	Logger *slog.Logger
+}
+
+// Run reconciles all groups periodically until ctx ends. It runs on the leader.
+func (r *Reconciler) Run(ctx context.Context) error {
+	var last error
+	for backoff.Sleep(ctx, reconcileInterval) {
+		err := r.reconcileAll(ctx)
+		isNew := err != nil && (last == nil || last.Error() != err.Error())
+		if isNew && ctx.Err() == nil {
+			r.Logger.Warn("placements could not be reconciled with EMCO, and are kept", "error", err.Error())
+		}
+		last = err
+	}
+	return nil
+}
+
+func (r *Reconciler) reconcileAll(ctx context.Context) error {
+	groups := slices.Collect(r.Store.State().List(intent.KindGroup, ""))
+	groups = slices.DeleteFunc(groups, func(o *intent.Object) bool { return len(o.GroupSpec().AppContexts) == 0 })
+	if len(groups) == 0 {
+		return nil
+	}
+	client, err := r.Etcd.connect(ctx)
+	if err != nil {
+		return fmt.Errorf("connect to the orchestrator's etcd: %w", err)
+	}
+	defer client.Close()
+
+	var errs []error
+	for _, group := range groups {
+		if err := r.reconcile(ctx, client, group); err != nil {
+			errs = append(errs, fmt.Errorf("%s: %w", document.Name(group.Path), err))
+		}
+	}
+	return errors.Join(errs...)
+}
+
+// reconcile removes the finished app contexts of a group, and the placements that the remaining ones don't need.
+func (r *Reconciler) reconcile(ctx context.Context, client clientv3.KV, group *intent.Object) error {
+	reading, cancel := context.WithTimeout(ctx, etcdTimeout)
+	defer cancel()
+
+	var remaining []intent.AppContext
+	for _, c := range group.GroupSpec().AppContexts {
+		finished, err := isFinished(reading, client, c, r.Now().Sub(group.Metadata.UpdatedAt), r.isTracked)
+		if err != nil {
+			return err
+		}
+		if !finished {
+			remaining = append(remaining, c)
+		}
+	}
+	if len(remaining) == len(group.GroupSpec().AppContexts) {
+		return nil
+	}
+
+	var needed []intent.Placement
+	for _, c := range remaining {
+		app, err := readAppContext(reading, client, c.ID)
+		if err != nil {
+			return err
+		}
+		if app.group.Path() != group.Path {
+			return fmt.Errorf("app context %s belongs to another group", c.ID)
+		}
+		needed = unitePlacements(needed, app.placements)
+	}
+	return r.narrow(ctx, group, remaining, needed)
+}
+
+// isTracked reports whether the group of an app context lists it, and therefore contains its placements.
+func (r *Reconciler) isTracked(app *appContext) bool {
+	group := r.Store.State().Get(app.group.Path())
+	return group != nil && indexOfContext(group.GroupSpec(), app.id) >= 0
+}
+
+var errGroupChanged = errors.New("the group has changed")
+
+// narrow writes the result of reconcile, unless the group has changed since it was read.
+func (r *Reconciler) narrow(ctx context.Context, group *intent.Object, remaining []intent.AppContext, needed []intent.Placement) error {
+	author := *access.Unrestricted
+	author.Name = "emco-reconciler"
+	writes := pipeline.Pipeline{Store: r.Store, Now: r.Now}
+	_, err := writes.Submit(ctx, pipeline.Caller{Identity: &author}, func(st *state.State) (rules.Command, error) {
+		if current := st.Get(group.Path); current == nil || current.Revision() != group.Revision() {
+			return rules.Command{}, errGroupChanged
+		}
+		spec := *group.GroupSpec()
+		spec.AppContexts, spec.Placements = remaining, narrowPlacements(st, spec.Placements, needed)
+		next := &intent.Object{Path: group.Path, Metadata: group.Metadata, Spec: &spec}
+		return pipeline.Transaction(intent.Op{Method: intent.Put, Path: group.Path, Object: next}), nil
+	}, pipeline.Options{Consent: pipeline.Consent{ToAll: true}, SkipLint: true})
+	if errors.Is(err, errGroupChanged) {
+		return nil
+	}
+	return err
+}
+
+// isFinished reports whether no pod depends on the placements of an app context. age is the time since its group last changed.
+func isFinished(ctx context.Context, client clientv3.KV, c intent.AppContext, age time.Duration, isTracked func(*appContext) bool) (bool, error) {
+	event, err := readLastEvent(ctx, client, c.ID)
+	if err != nil {
+		return false, err
+	}
+	if event != nil {
+		return isUninstalled(ctx, client, event, isTracked)
+	}
+	if c.Active { // etcd may have lost its data
+		return false, fmt.Errorf("rsync's queue for app context %s not found", c.ID)
+	}
+
+	_, err = readAppContext(ctx, client, c.ID)
+	if errors.Is(err, errNoAppContext) {
+		return true, nil
+	}
+	if err != nil || age < abandonAfter {
+		return false, err
+	}
+	status, err := client.Get(ctx, "/context/"+c.ID+"/status/") // an rsync without a queue may have installed the apps
+	return err == nil && len(status.Kvs) == 0, err
+}
+
+// isUninstalled reports whether the last event of an app context has removed all of its pods, or left them to a tracked app context.
+func isUninstalled(ctx context.Context, client clientv3.KV, event *rsyncEvent, isTracked func(*appContext) bool) (bool, error) {
+	isDone := func(name string) bool { return event != nil && event.Event == name && event.Status == "Done" }
+
+	// An update leaves pods to a successor, which may itself have been replaced or terminated since.
+	for seen := map[string]bool{}; isDone("UpdateDelete") && !seen[event.UCID]; {
+		seen[event.UCID] = true
+		successor, err := readAppContext(ctx, client, event.UCID)
+		if err != nil {
+			return false, err
+		}
+		if event, err = readLastEvent(ctx, client, successor.id); err != nil {
+			return false, err
+		}
+		if isDone("Update") {
+			return isTracked(successor), nil
+		}
+	}
+	return isDone("Terminate"), nil
+}

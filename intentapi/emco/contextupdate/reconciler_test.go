@@ -1,0 +1,71 @@
+package contextupdate
+
+import (
+	"errors"
+	"testing"
+	"time"
+
+	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/intentapi/emco/emcotest"
+)
+
+// TestIsFinished decides on app context 1. Its group also tracks app context 2, but not 3.
+func TestIsFinished(t *testing.T) {
+	const updated, terminated = `{"event":"Update","status":"Done"}`, `{"event":"Terminate","status":"Done"}`
+	replacedBy := func(id string) string { return `{"event":"UpdateDelete","uCID":"` + id + `","status":"Done"}` }
+	type queues map[string]string // by app context; "" if there is no queue
+	_, etcd := emcotest.StartEtcd(t)
+	for _, test := range []struct {
+		name                string
+		queues              queues
+		isActive, hasStatus bool
+		age                 time.Duration
+		want, wantErr       bool
+	}{
+		{name: "installed", queues: queues{"1": updated}, age: time.Hour},
+		{name: "terminated", queues: queues{"1": terminated}, want: true},
+		{name: "terminated twice", queues: queues{"1": terminated + `,{"event":"Terminate","status":"Skip"}`}, want: true},
+		{name: "termination failed", queues: queues{"1": `{"event":"Terminate","status":"Error"}`}, age: time.Hour},
+		{name: "replaced", queues: queues{"1": replacedBy("2"), "2": updated}, want: true},
+		{name: "replaced twice", queues: queues{"1": replacedBy("3"), "3": replacedBy("2"), "2": updated}, want: true},
+		{name: "successor terminated", queues: queues{"1": replacedBy("3"), "3": terminated}, want: true},
+		{name: "successor pending", queues: queues{"1": replacedBy("2"), "2": `{"event":"Update","status":"Pending"}`}},
+		{name: "successor not tracked", queues: queues{"1": replacedBy("3"), "3": updated}},
+		{name: "old pods remain", queues: queues{"1": updated + `,{"event":"UpdateDelete","uCID":"2","status":"Pending"}`, "2": updated}},
+		{name: "rollback pending", queues: queues{"1": replacedBy("2") + `,{"event":"Update","uCID":"2","status":"Pending"}`, "2": updated}},
+		{name: "cycle", queues: queues{"1": replacedBy("2"), "2": replacedBy("1")}},
+		{name: "new", queues: queues{"1": ""}, age: time.Minute},
+		{name: "abandoned", queues: queues{"1": ""}, age: time.Hour, want: true},
+		{name: "status without a queue", queues: queues{"1": ""}, hasStatus: true, age: time.Hour},
+		{name: "deleted", want: true},
+		{name: "lost while active", isActive: true, age: time.Hour, wantErr: true},
+		{name: "unknown event", queues: queues{"1": `{"event":"Other","status":"Done"}`}, age: time.Hour},
+		{name: "unreadable", queues: queues{"1": "{"}, age: time.Hour, wantErr: true},
+	} {
+		_, err := etcd.Delete(t.Context(), "/context/", clientv3.WithPrefix())
+		put := func(key, value string) {
+			_, putErr := etcd.Put(t.Context(), "/context/"+key, value)
+			err = errors.Join(err, putErr)
+		}
+		for id, queue := range test.queues {
+			put(id+"/meta/", `{"Project":"shop","CompositeApp":"store","Version":"v1","DeploymentIntentGroup":"prod"}`)
+			if queue != "" {
+				put(id+"/rsync/AppContextEventQueue/", `{"AcQueue":[`+queue+`]}`)
+			}
+		}
+		if test.hasStatus {
+			put("1/status/", `{"Status":"Instantiated"}`)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		isTracked := func(app *appContext) bool { return app.id != "3" }
+		got, err := isFinished(t.Context(), etcd, intent.AppContext{ID: "1", Active: test.isActive}, test.age, isTracked)
+		if got != test.want || (err != nil) != test.wantErr {
+			t.Errorf("%s: got %t and error %v, want %t", test.name, got, err, test.want)
+		}
+	}
+}
