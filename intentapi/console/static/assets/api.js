@@ -29,8 +29,8 @@ export async function send(path, options = {}) {
 export async function request(path, options) {
   const response = await send(path, options);
   const isJSON = /json/.test(response.headers.get('Content-Type') ?? '');
-  const body = isJSON ? await response.json() : null;
-  if (!response.ok) throw new Problem(response.status, body ?? {});
+  const body = isJSON ? await response.json() : await response.text();
+  if (!response.ok) throw new Problem(response.status, isJSON ? body : {});
   return { body, headers: response.headers };
 }
 

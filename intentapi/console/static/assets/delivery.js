@@ -3,7 +3,7 @@
 import { get } from './api.js';
 import { ago, clusterGroup, count, failure, fill, h, panel, sentence } from './dom.js';
 import { badge } from './fleet.js';
-import { describePath, withNames } from './intents.js';
+import { describePath, operationPath, withNames } from './intents.js';
 
 /** Shows the status of an intent on each edge. */
 export function deliveryPanel(status) {
@@ -37,7 +37,7 @@ export async function render({ main, query, signal }) {
   // The state of an edge need not change when it confirms a deletion, so the fleet's events don't tell.
   const load = async () => {
     try {
-      const status = await get(`${path}/status`, signal);
+      const status = await get(operationPath('status', path), signal);
       const text = JSON.stringify({ ...status, revision: 0 });
       if (text !== shown) {
         fill(content, h('p.summary', status.deleted ? [`${status.deleted.by ?? 'Somebody'} deleted it `, ago(status.deleted.at), '.'] : 'It exists again.'),

@@ -5,7 +5,7 @@ import { clusterPath, get, request } from './api.js';
 import { ago, count, failure, fill, h, icon, panel, table } from './dom.js';
 import { badge } from './fleet.js';
 import { fleet, onFleetChange } from './fleetstate.js';
-import { intentLink, withNames } from './intents.js';
+import { intentLink, operationPath, withNames } from './intents.js';
 import { callList, clusterPlan } from './plan.js';
 import { toYAML } from './yaml.js';
 
@@ -235,7 +235,7 @@ export async function render({ main, rest, signal }) {
     isLoading = true;
     do {
       isOutdated = false;
-      [status, cluster] = await Promise.all([get(`${path}/status`, signal), get(path, signal)]);
+      [status, cluster] = await Promise.all([get(operationPath('status', path), signal), get(path, signal)]);
       await Promise.all([loadBundle(), loadConfirmed()]);
       fill(head, h('p.links', h('a', { href: '/ui/' }, 'Fleet'), h('a', { href: `/ui/services?cluster=${name}` }, 'Services')), h('h1', name, badge(status.state)), cluster.metadata.description && h('p.summary', cluster.metadata.description), facts(status, cluster));
       const found = findings(status, bundle.items);

@@ -41,6 +41,12 @@ export const withNames = (message) => message.replaceAll(pathInText, (text, path
   return kind ? `${noun} ${fullName}` : text;
 });
 
+/** Returns the REST path of an operation on an object, such as /v2/status/services/shop/prod/catalog for "status". */
+export function operationPath(operation, path) {
+  const { noun, fullName } = describePath(path);
+  return `/v2/${operation}/${noun.replaceAll(' ', '').toLowerCase()}s/${fullName}`;
+}
+
 export const serviceURL = (path) => `/ui/service?path=${encodeURIComponent(path)}`;
 
 /** Returns the URL of the page that shows an object, or undefined if there is no such page. */

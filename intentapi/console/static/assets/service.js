@@ -5,7 +5,7 @@ import { get } from './api.js';
 import { callersPanel, readCallers, whyURL } from './callers.js';
 import { deliveryPanel } from './delivery.js';
 import { failure, fill, h, panel, sentence } from './dom.js';
-import { describePath } from './intents.js';
+import { describePath, operationPath } from './intents.js';
 import { warningList } from './plan.js';
 import { documentPanel, keepCurrent, readRow, stateOf, whenChanged } from './table.js';
 
@@ -40,7 +40,7 @@ export async function render({ main, query, signal }) {
     h('p.links', h('a', { href: whyURL({ service: path }) }, 'Explain a call'))]);
   const parts = [ // a deleted service has no calls, but may still be in force
     part(calls, () => readCallers(path, signal), callersPanel),
-    part(delivery, async () => ({ ...await get(`${path}/status`, signal), revision: 0 }),
+    part(delivery, async () => ({ ...await get(operationPath('status', path), signal), revision: 0 }),
       (status) => [warningList(status.warnings.map(({ message }) => message)), deliveryPanel(status)]),
     part(changes, () => get(`/v2/audit?${new URLSearchParams({ path, limit: 10 })}`, signal),
       (entries) => entries.length > 0 && panel('Recent changes', h('ol.changes', changeItems(entries)))),

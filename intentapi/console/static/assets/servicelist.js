@@ -40,6 +40,6 @@ export function serviceList(input, chosenGroup, signal) {
     all = rows.map((row) => ({ ...row, key: sortKey(row), text: Object.values(row.cells).flat().join(' ').toLowerCase() })).sort((a, b) => compareNames(a.key, b.key));
     filter();
   });
-  keepCurrent(async () => show(await readRows('InboundIntent', signal).catch((error) => error)), signal);
+  keepCurrent(async () => show(await readRows('services', signal).catch((error) => error)), signal);
   return { element: panel('List', shown, content), filter };
 }

@@ -1,8 +1,9 @@
-// Reads the tables of GET /v2/table, whose cells and documents the server writes.
+// Reads the tables of GET /v2/table/KIND, whose cells the server writes.
 
 import { get, request } from './api.js';
 import { h, icon, panel, sentence } from './dom.js';
 import { badge } from './fleet.js';
+import { operationPath } from './intents.js';
 
 /** Gives each row its cells by the names of their columns. */
 const nameCells = ({ columns, rows }) => rows.map((row) => ({ ...row, cells: Object.fromEntries(columns.map(({ name }, i) => [name, row.cells[i]])) }));
@@ -10,7 +11,7 @@ const nameCells = ({ columns, rows }) => rows.map((row) => ({ ...row, cells: Obj
 /** Returns the rows of all pages. */
 export async function readRows(kind, signal) {
   const rows = [];
-  for (let next = `/v2/table?kind=${kind}`; next;) {
+  for (let next = `/v2/table/${kind}`; next;) {
     const { body, headers } = await request(next, { signal });
     rows.push(...nameCells(body));
     next = /<([^>]+)>/.exec(headers.get('Link') ?? '')?.[1];
@@ -20,7 +21,10 @@ export async function readRows(kind, signal) {
 
 /** Returns the row of one object with its document, or undefined if the user can read no such object. */
 export async function readRow(kind, path, signal) {
-  return nameCells(await get(`/v2/table?${new URLSearchParams({ kind, path, documents: true })}`, signal)).find((row) => row.path === path);
+  const row = nameCells(await get(`/v2/table/${kind}?${new URLSearchParams({ path })}`, signal)).find((found) => found.path === path);
+  if (!row) return undefined;
+  const { body } = await request(operationPath('documents', path), { signal, headers: { Accept: 'application/yaml' } });
+  return { ...row, document: body };
 }
 
 /** Shows the state of a row, and on how many clusters it has that state. */

@@ -27,7 +27,7 @@ function questionForm(question, { signal, go }) {
   const problem = h('div');
   const shownService = isPath(question.service) ? fullName(question.service) : question.service;
   let reading; // the paths of all services, which a link to an answer does not need
-  const readServices = () => reading ??= readRows('InboundIntent', signal).then((rows) => rows.map(({ path }) => path));
+  const readServices = () => reading ??= readRows('services', signal).then((rows) => rows.map(({ path }) => path));
   const offer = (list, values) => fill(list, values.map((value) => h('option', { value })));
   const submit = async (event) => {
     event.preventDefault();
