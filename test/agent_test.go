@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/meshwright/meshwright/api/document"
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/wait"
@@ -97,7 +99,7 @@ func TestAgentFailover(t *testing.T) {
 		var status struct {
 			Connections []struct{ Member, Protocol string }
 		}
-		hubs[0].Get(t, "/v2/cluster-providers/edge/clusters/shop-1/status", &status)
+		hubs[0].Get(t, "/v2/status/clusters/edge/shop-1", &status)
 		for _, c := range status.Connections {
 			if first = slices.Index(raft, c.Member); c.Protocol == "agent" && first >= 0 {
 				return nil
@@ -167,12 +169,12 @@ func TestUnusedObjects(t *testing.T) {
 					Unused        []struct{ Kind, Name, State string }
 				}
 			}
-			h.Get(t, "/v2/cluster-providers/edge/clusters/shop-1/status", &cluster)
+			h.Get(t, "/v2/status/clusters/edge/shop-1", &cluster)
 			got := fmt.Sprint(len(cluster.Agent.Istiods), cluster.Agent.Unused, cluster.Agent.Objects-cluster.Agent.Used)
 			for _, path := range []string{dropped, shadowed, catalog} {
-				var intent struct{ Clusters []struct{ State string } }
-				h.Get(t, path+"/status", &intent)
-				got += " " + intent.Clusters[0].State
+				var status struct{ Clusters []struct{ State string } }
+				h.Get(t, document.URLPath("status", intent.Path(path)), &status)
+				got += " " + status.Clusters[0].State
 			}
 			if got != want {
 				return fmt.Errorf("it is %s", got)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/wait"
@@ -82,7 +83,7 @@ func TestReplicasOnSeveralNodes(t *testing.T) {
 				var fleet response.FleetStatus
 				var deletion response.IntentStatus
 				node.Get(t, "/v2/status?consistency=linearizable", &fleet)
-				node.Get(t, frontendClient+"/status", &deletion)
+				node.Get(t, document.URLPath("status", frontendClient), &deletion)
 				inFleet, inDeletion := map[string]response.State{}, map[string]response.State{}
 				for _, c := range fleet.NeedsAttention {
 					inFleet[c.Cluster] = c.State

@@ -31,7 +31,7 @@ func waitForShopState(t *testing.T, h *meshwright.Node, state, text string) {
 	t.Helper()
 	wait.Within(t, 2*wait.Limit, "the cluster to be "+state, func() error {
 		var got struct{ State, Message string }
-		if h.Get(t, "/v2/cluster-providers/edge/clusters/shop-1/status", &got); got.State != state || !strings.Contains(got.Message, text) {
+		if h.Get(t, "/v2/status/clusters/edge/shop-1", &got); got.State != state || !strings.Contains(got.Message, text) {
 			return fmt.Errorf("it is %+v", got)
 		}
 		return nil

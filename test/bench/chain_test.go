@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/fleettest"
@@ -126,7 +127,7 @@ func (c *chainHub) measureReads() {
 	for _, page := range []struct{ name, path string }{
 		{"the graph", "/v2/traffic"},
 		{"the fleet's status", "/v2/status"},
-		{"an intent's status", string(fleettest.ChainService("local-0")) + "/status"},
+		{"an intent's status", document.URLPath("status", fleettest.ChainService("local-0"))},
 	} {
 		for range 3 {
 			c.measure(page.name+": CPU, ms", 1000, func() { c.send("GET", c.node.URL()+page.path, "") })

@@ -121,7 +121,7 @@ func TestDeletionOnOfflineEdge(t *testing.T) {
 	node.Run(t, "", "wait", catalog)
 	wait.Until(t, "the edge to confirm its whole configuration", func() error {
 		var status response.ClusterStatus
-		if node.Get(t, "/v2/cluster-providers/edge/clusters/shop-2/status", &status); status.Pending != nil || status.Lag.Types > 0 {
+		if node.Get(t, "/v2/status/clusters/edge/shop-2", &status); status.Pending != nil || status.Lag.Types > 0 {
 			return fmt.Errorf("it is %s", status.State)
 		}
 		return nil
@@ -136,7 +136,7 @@ func TestDeletionOnOfflineEdge(t *testing.T) {
 	p.checkAccessibility("a deletion")
 	wait.Until(t, "the store to have the edge's confirmation", func() error {
 		var status response.ClusterStatus
-		if node.Get(t, "/v2/cluster-providers/edge/clusters/shop-2/status", &status); status.Pending == nil || status.Pending.ConfirmedRevision == 0 {
+		if node.Get(t, "/v2/status/clusters/edge/shop-2", &status); status.Pending == nil || status.Pending.ConfirmedRevision == 0 {
 			return fmt.Errorf("its pending changes are %+v", status.Pending)
 		}
 		return nil

@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/fleettest"
@@ -109,7 +110,7 @@ func waitForRepairs(t *testing.T, node *meshwright.Node, want map[string]string)
 	t.Helper()
 	wait.Within(t, 2*time.Minute, "the status to list the repairs", func() error {
 		var status response.ClusterStatus
-		node.Get(t, shop+"/status", &status)
+		node.Get(t, document.URLPath("status", shop), &status)
 		got := map[string]string{}
 		for _, r := range status.Installer.Repairs {
 			got[r.Kind] = r.Message

@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/response"
 	readback "github.com/meshwright/meshwright/clusters/istiod"
 	"github.com/meshwright/meshwright/internal/testing/wait"
@@ -121,7 +122,7 @@ func (m *migration) setPlane(plane string) {
 	m.check(plane + " on the stream")
 	wait.Until(m, "the streams to be done", func() error {
 		var status response.XDSStatus
-		m.node.Get(m, istiodCluster+"/status", &status)
+		m.node.Get(m, document.URLPath("status", istiodCluster), &status)
 		if slices.ContainsFunc(status.Types, func(t response.TypeStatus) bool { return t.Acknowledged == nil || t.Acknowledged.Version != t.Wanted }) {
 			return errors.New("the cluster is behind")
 		}

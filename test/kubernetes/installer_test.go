@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/doctest"
 	"github.com/meshwright/meshwright/internal/testing/process"
@@ -73,7 +74,7 @@ func (c *Cluster) startInstaller(t *testing.T, node *meshwright.Node, flags ...s
 func waitForInstaller(t *testing.T, node *meshwright.Node, state string) {
 	t.Helper()
 	wait.Within(t, 5*time.Minute, "the installer to report "+state, func() error {
-		status, answer, err := node.Send("GET", shop+"/status", "")
+		status, answer, err := node.Send("GET", document.URLPath("status", shop), "")
 		if err != nil {
 			return err
 		}
@@ -107,7 +108,7 @@ func TestInstaller(t *testing.T) {
 		t.Errorf("there are %d PeerAuthentications, want 1", n)
 	}
 	var status struct{ Clusters []struct{ State string } }
-	if node.Get(t, shopIntents+"/status", &status); len(status.Clusters) != 1 || status.Clusters[0].State != "InSync" {
+	if node.Get(t, document.URLPath("status", shopIntents), &status); len(status.Clusters) != 1 || status.Clusters[0].State != "InSync" {
 		t.Errorf("the status of the intents is %+v, want InSync", status)
 	}
 

@@ -48,7 +48,7 @@ func TestOfflineCaller(t *testing.T) {
 		m.Apply(t, documents)
 		mesh.Await(t, "cluster a to follow after "+name, func() error {
 			var status struct{ State string }
-			if m.Hub.Get(t, "/v2/cluster-providers/edge/clusters/a/status", &status); status.State != "InSync" {
+			if m.Hub.Get(t, "/v2/status/clusters/edge/a", &status); status.State != "InSync" {
 				return fmt.Errorf("it is %s", status.State)
 			}
 			return checkAnswers(t, online, call, 10, server, 10, 10)
