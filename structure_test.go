@@ -189,6 +189,20 @@ func TestDocsIndex(t *testing.T) {
 	}
 }
 
+// TestConflictsRecordTheirMentions checks that the packages that find conflicts name objects with document.Mention.
+// A message with a plain name would not be withheld from the tenants of other projects.
+func TestConflictsRecordTheirMentions(t *testing.T) {
+	plainName := regexp.MustCompile(`document\.(Full|Qualified)?Name\(|Errorf\(.*\.Error\(\)`)
+	packages := listPackages(t)
+	for _, folder := range []string{"internal/rules", "internal/state"} {
+		for _, name := range packages[folder].GoFiles {
+			if file := filepath.Join(folder, name); plainName.MatchString(testfile.Read(t, file)) {
+				t.Errorf("%s names an object without document.Mention, or formats the text of an error instead of the error", file)
+			}
+		}
+	}
+}
+
 // TestPagesHaveNoRESTPaths keeps the storage tree out of daily work. Only two pages are about it.
 func TestPagesHaveNoRESTPaths(t *testing.T) {
 	pages, err := filepath.Glob("docs/*/*.md")

@@ -58,9 +58,9 @@ func TestTransactionRoles(t *testing.T) {
 	editorName := issuer.URL + "#editor"
 	diff(t, "refusal", parse(t, `{"type":"urn:meshwright:problem:forbidden","title":"Forbidden","status":403,
 		"detail":"`+editorName+` may not do all of this, so nothing was changed","errors":[
-		{"field":"/operations/1/path","message":"`+editorName+` may not DELETE `+bankGroups+`/production"},
-		{"field":"/operations/2/path","message":"`+editorName+` may not PUT `+edge1+`"},
-		{"field":"/operations/3/path","message":"`+editorName+` may not POST /v2/role-bindings/me"}]}`), r.problem(t))
+		{"field":"/operations/1/path","message":"`+editorName+` may not DELETE `+objectName(bankGroups+"/production")+`"},
+		{"field":"/operations/2/path","message":"`+editorName+` may not PUT `+objectName(edge1)+`"},
+		{"field":"/operations/3/path","message":"`+editorName+` may not POST rolebinding me"}]}`), r.problem(t))
 	editor.must(404, "GET", groupPath+"/traffic-group-intents/more", "")
 	editor.must(200, "POST", "/v2/transactions", tx(own))
 }

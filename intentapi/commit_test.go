@@ -103,8 +103,8 @@ func TestWarningsAboutMissingObjects(t *testing.T) {
 	s.fleet()
 	r := s.must(200, "PUT", edge1, `{"metadata":{"name":"edge-1"},"spec":{"network":"n1"}}`)
 	diff(t, "a lost gateway", any([]any{
-		"inbound intent shop/store/v1/production/traffic/basket on acme/edge-2: cluster acme/edge-1 has no east-west gateway address, so its instances can't be reached from here: add one to its gateways",
-		"inbound intent shop/store/v1/production/traffic/basket on acme/edge-1: this cluster has no east-west gateway, so clients on other clusters can't reach the service here: add one to the cluster's gateways",
+		"service shop/store/v1/production/traffic/basket on acme/edge-2: cluster acme/edge-1 has no east-west gateway address, so its instances can't be reached from here: add one to its gateways",
+		"service shop/store/v1/production/traffic/basket on acme/edge-1: this cluster has no east-west gateway, so clients on other clusters can't reach the service here: add one to the cluster's gateways",
 	}), r.warnings(t))
 
 	var ops []string
@@ -116,7 +116,7 @@ func TestWarningsAboutMissingObjects(t *testing.T) {
 	if len(warnings) != 101 {
 		t.Fatalf("%d warnings", len(warnings))
 	}
-	diff(t, "first", any("inbound intent lone-000: the service runs on no cluster: add app lone to the placements of its group"), warnings[0])
+	diff(t, "first", any("service lone-000: the service runs on no cluster: add app lone to the placements of its group"), warnings[0])
 	diff(t, "last", any("and 20 more: see the status of each intent"), warnings[100])
 }
 
@@ -172,8 +172,8 @@ func TestEachWarning(t *testing.T) {
 			collection: servicePath + "/routing-rules",
 			body:       rule("wide", `{"priority":10,"match":[{"path":{"prefix":"/v1"}}],"timeout":"2s"}`),
 			intent:     servicePath + "/routing-rules/narrow",
-			other:      [2]string{servicePath + "/routing-rules/wide", "no call reaches routing rule narrow, because this rule comes first and matches every call that it matches"},
-			message:    "no call reaches it: routing rule wide comes first and matches every call that it matches. Give this rule a higher priority, or make the other more specific",
+			other:      [2]string{servicePath + "/routing-rules/wide", "no call reaches route narrow, because this rule comes first and matches every call that it matches"},
+			message:    "no call reaches it: route wide comes first and matches every call that it matches. Give this rule a higher priority, or make the other more specific",
 		},
 	} {
 		t.Run(test.name, func(t *testing.T) {
@@ -213,7 +213,7 @@ func TestDeletionWarnings(t *testing.T) {
 	s.fleet()
 	r := s.must(204, "DELETE", accessPath, "")
 	diff(t, "warnings", []string{
-		`299 - "client web: it has no ALLOW access point, so it may call nothing: declare one, or set its access to all"`,
+		`299 - "client web: it has no ALLOW access point, so it may call nothing: list its calls in allow, or set its access to all"`,
 	}, r.header.Values("Warning"))
 	r = s.must(204, "DELETE", servicePath+"?cascade=true", "")
 	diff(t, "warnings", []string{

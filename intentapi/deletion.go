@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"slices"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/api/response"
@@ -28,12 +29,12 @@ func hasIntent(st *state.State, p intent.Path) bool {
 func (r *request) deletionStatus(p intent.Path, since intent.Revision) (*response.IntentStatus, error) {
 	for _, o := range r.State.ActiveRollouts() {
 		if spec := o.RolloutSpec(); spec.HasProject(p.Project()) && slices.ContainsFunc(spec.Ops, func(op intent.Op) bool { return op.Object != nil && op.Path.IsWithin(p) }) {
-			return nil, intent.Errorf(intent.NotFound, "only rollout %s has %s so far: see the status of the rollout", o.Path.Name(), p)
+			return nil, intent.Errorf(intent.NotFound, "only rollout %s has %s so far: see the status of the rollout", o.Path.Name(), document.Name(p))
 		}
 	}
 	last := r.State.LastDeletion(p)
 	if last == nil {
-		return nil, problem.New(http.StatusNotFound, fmt.Sprintf("%s does not exist, and the history has no deletion of it: check the name. If it was deleted long ago, only a cluster that is in sync is sure to have lost it", p))
+		return nil, problem.New(http.StatusNotFound, fmt.Sprintf("%s does not exist, and the history has no deletion of it: check the name. If it was deleted long ago, only a cluster that is in sync is sure to have lost it", document.Name(p)))
 	}
 	out := &response.IntentStatus{
 		Path: p, Revision: r.State.Revision(), Warnings: []response.IntentProblem{},

@@ -51,7 +51,7 @@ func TestViewerDryRun(t *testing.T) {
 		got := viewer.raw(method, dryRun, body, headers...)
 		statuses[got.status]++
 		diff(t, "the viewer's answer to "+request, normalize(c.hostile.raw(method, dryRun, body, headers...)), normalize(got))
-		if strings.Contains(got.body, "/v2/projects/bank/") && !strings.Contains(request, "bank/") && !strings.Contains(request, `"project":"bank"`) {
+		if bankObject.MatchString(got.body) && !strings.Contains(request, "bank/") && !strings.Contains(request, `"project":"bank"`) {
 			t.Fatalf("%s\nnames the other project: %s", request, got.body)
 		}
 		diff(t, "the viewer's write "+request, 403, viewer.raw(method, path, body, headers...).status)

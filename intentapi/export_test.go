@@ -44,7 +44,7 @@ func TestExportAccess(t *testing.T) {
 	for state, want := range map[string]any{
 		`{"createdAt":"soon"}`: problemJSON(400, shapeDetail, "/operations/0/state", "has a time or an address that can't be read"),
 		`{"created":"soon"}`:   problemJSON(400, shapeDetail, "/operations/0/state/created", "is not a known field"),
-		`{"virtualAddresses":{"v4":"10.0.0.1","v6":"fd00::1"}}`: problemJSON(422, "the transaction has invalid objects", "/operations/0/state/virtualAddresses", "must be the IPv4 and the IPv6 address of an inbound or outbound intent"),
+		`{"virtualAddresses":{"v4":"10.0.0.1","v6":"fd00::1"}}`: problemJSON(422, "the transaction has invalid objects", "/operations/0/state/virtualAddresses", "must be the IPv4 and the IPv6 address of a service or an external service"),
 	} {
 		diff(t, state, want, root.do("POST", "/v2/transactions", tx(op("PUT", bankGroups+"/older", body, `,"state":`, state))).problem(t))
 	}

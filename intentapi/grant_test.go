@@ -67,7 +67,7 @@ func (r reply) violations(t testing.TB) string {
 }
 
 func needs(noun, value, list string) string {
-	return fmt.Sprintf("needs the %s %q: an admin must add it to spec.%s of %s", noun, value, list, bankProject)
+	return fmt.Sprintf("needs the %s %q: an admin must add it to spec.%s of project bank", noun, value, list)
 }
 
 // A grantCase is a tenant's write, with the violations of its rejection, or "" if it is granted.
@@ -114,7 +114,7 @@ func TestTenantStaysInItsNamespacesAndClusters(t *testing.T) {
 	root, tenant := startWithTenant(t)
 	other := bankGroups + "/other"
 	placed := func(selector string) string { return `"namespace":"bank","placements":[{"app":"a",` + selector + `}]` }
-	const tooWide = " could choose a cluster that is not granted: it must have all labels in spec.clusterSelector of /v2/projects/bank, which an admin sets"
+	const tooWide = " could choose a cluster that is not granted: it must have all labels in spec.clusterSelector of project bank, which an admin sets"
 	root.putSpec(201, bankProject+"/logical-clouds/admins", "")
 	root.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-3","labels":{"tier":"edge"}}}`)
 	cases := []grantCase{
@@ -222,7 +222,7 @@ func TestClientOfAnotherProjectNeedsConsent(t *testing.T) {
 	root, tenant := startWithTenant(t)
 	client := bankInbound + "/clients/web"
 	want := parse(t, `{"type":"urn:meshwright:problem:forbidden","title":"Forbidden","status":403,"detail":"the client needs more than project bank is granted",
-		"errors":[{"field":"/spec/group","message":"needs the consent to \"bank\": an admin must add it to spec.clientProjects of /v2/projects/shop"}]}`)
+		"errors":[{"field":"/spec/group","message":"needs the consent to \"bank\": an admin must add it to spec.clientProjects of project shop"}]}`)
 	diff(t, "for a group that exists", want, tenant.putSpec(403, client, shopCaller).problem(t))
 	diff(t, "for a group that does not exist", want, tenant.putSpec(403, client, strings.Replace(shopCaller, "production", "guess", 1)).problem(t))
 
@@ -236,7 +236,7 @@ func TestClientOfAnotherProjectNeedsConsent(t *testing.T) {
 		{"another namespace of that project", client, in("till"), "/spec/namespaces/0 " + needs("namespace", "till", "namespaces")},
 		{"a host of that project", bankInbound, ledgerSpec + `,"globalName":"api.shop.example"`, "/spec/globalName " + needs("host", "api.shop.example", "hostSuffixes")},
 	})
-	diff(t, "warnings", []any{"project shop: " + client + " names one of its groups without consent, and stays in force until it is changed or deleted"},
+	diff(t, "warnings", []any{"project shop: " + objectName(client) + " names one of its groups without consent, and stays in force until it is changed or deleted"},
 		root.putSpec(200, "/v2/projects/shop", `"clusters":["*"],"namespaces":["shop"]`).member(t, "warnings"))
 }
 
@@ -258,7 +258,7 @@ func TestGrantsHoldAtEachDoor(t *testing.T) {
 		"rollout":     {tenant.do("PUT", bankInbound+"?rollout="+url.QueryEscape(`{"waves":[{"percent":50}]}`), taken), "/spec/globalName " + host},
 		"PATCH":       {tenant.do("PATCH", bankInbound, taken, mergePatchHeader), "/spec/globalName " + host},
 		"rollback":    {tenant.do("POST", bankInbound+"/rollback", `{"resourceVersion":`+earlier+`}`), "/resourceVersion /spec/globalName: " + host},
-		"restore":     {tenant.do("POST", bankGroup+"/restore", `{"to":`+earlier+`}`), " " + bankInbound + "#/spec/globalName: " + host},
+		"restore":     {tenant.do("POST", bankGroup+"/restore", `{"to":`+earlier+`}`), " " + objectName(bankInbound) + "#/spec/globalName: " + host},
 		"EMCO's app intent": {
 			tenant.do("POST", bankGroup+"/generic-placement-intents/p/app-intents", `{"metadata":{"name":"a"},"spec":{"app":"a","intent":{"allOf":[{"clusterProvider":"acme","cluster":"edge-2"}]}}}`),
 			"/spec/placements/1/clusters/0 " + cluster,
@@ -266,7 +266,7 @@ func TestGrantsHoldAtEachDoor(t *testing.T) {
 		"its own grants": {tenant.do("PUT", bankProject, bodyAt(bankProject, "")), ""},
 		"its own grants in a transaction": {
 			tenant.do("POST", "/v2/transactions", tx(op("DELETE", bankProject))),
-			"/operations/0/path " + tenant.must(200, "GET", "/v2/caller", "").member(t, "name").(string) + " may not DELETE " + bankProject,
+			"/operations/0/path " + tenant.must(200, "GET", "/v2/caller", "").member(t, "name").(string) + " may not DELETE project bank",
 		},
 	} {
 		diff(t, name, []any{403, door.want}, []any{door.r.status, door.r.violations(t)})
@@ -297,17 +297,17 @@ func TestNarrowedProject(t *testing.T) {
 	tenant.putSpec(201, client+"/access-points/read", `"action":"ALLOW","url":["/"],"access":["GET"]`)
 	root.putSpec(200, bankProject, bankGrants+`,"clientProjects":["shop"]`)
 	missing := needs("host", "api.bank.example", "hostSuffixes")
-	diff(t, "warnings", []any{"project bank: " + bankInbound + " exceeds the grants, and stays in force until it is changed or deleted: /spec/globalName " + missing},
+	diff(t, "warnings", []any{"project bank: " + objectName(bankInbound) + " exceeds the grants, and stays in force until it is changed or deleted: /spec/globalName " + missing},
 		root.putSpec(200, bankProject, `"clusters":["*"],"namespaces":["bank"]`).member(t, "warnings"))
 
-	diff(t, "more of it", " "+bankInbound+"#/spec/globalName: "+missing, tenant.putSpec(403, client+"2", tellerSpec+`,"namespaces":[]`).violations(t))
+	diff(t, "more of it", " "+objectName(bankInbound)+"#/spec/globalName: "+missing, tenant.putSpec(403, client+"2", tellerSpec+`,"namespaces":[]`).violations(t))
 	tenant.putSpec(200, bankInbound, named)                      // changes nothing
 	tenant.must(204, "DELETE", client+"/access-points/read", "") // also rewrites the client
 	tenant.putSpec(200, bankInbound, ledgerSpec)
 
 	diff(t, "warning", `299 - "project bank: its intents stay in force, and its editors can only delete them"`,
 		root.must(204, "DELETE", bankProject+"?cascade=true", "").header.Get("Warning"))
-	diff(t, "without grants", "project bank has no grants, so its editors can only delete: an admin must create /v2/projects/bank with its clusters and namespaces",
+	diff(t, "without grants", "project bank has no grants, so its editors can only delete: an admin must create project bank with its clusters and namespaces",
 		tenant.putSpec(403, bankTG+"2", "").member(t, "detail"))
 	root.putSpec(201, bankTG+"2", "")
 	tenant.must(200, "GET", client, "")
@@ -402,7 +402,7 @@ func TestMetricQueryNeedsGrant(t *testing.T) {
 		strategy := withStrategy(`{"waves":[{"percent":100}],"soak":"1m","metric":{"query":"` + query + `","max":1}}`)
 		return tenant.do("POST", "/v2/transactions"+strategy, tx(putService("bank", "first", "")...))
 	}
-	diff(t, "another query", problemJSON(403, `the rollout needs the metric query "shop_orders": an admin must add it to spec.metricQueries of /v2/projects/bank`),
+	diff(t, "another query", problemJSON(403, `the rollout needs the metric query "shop_orders": an admin must add it to spec.metricQueries of project bank`),
 		rollOut("shop_orders").problem(t))
 	diff(t, "the granted query", 202, rollOut("bank_errors").status)
 }

@@ -273,6 +273,9 @@ func hostileWrites() int {
 	return 300
 }
 
+// bankObject matches the path or the name of an object in the victim's project.
+var bankObject = regexp.MustCompile(`/v2/projects/bank/|\b(logicalcloud|group|trafficgroup|service|client|accesspoint|route|externalservice|istioresource) bank/`)
+
 // replay runs the history beside the hostile tenant. It describes the first breach of the isolation, if there is one.
 func (h *victimHistory) replay(t *testing.T, hostileProject string, hostile *hostileTenant) string {
 	t.Helper()
@@ -281,7 +284,7 @@ func (h *victimHistory) replay(t *testing.T, hostileProject string, hostile *hos
 	for i, s := range h.steps {
 		for range hostileWrites()/len(h.steps) + 1 {
 			request, r := hostile.write(c.hostile, fmt.Sprint("key-", i))
-			if r.status >= 500 || r.status >= 400 && !hostile.staysAtHome && strings.Contains(r.body, "/v2/projects/bank/") && !strings.Contains(request, "bank/") && !strings.Contains(request, `"project":"bank"`) {
+			if r.status >= 500 || r.status >= 400 && !hostile.staysAtHome && bankObject.MatchString(r.body) && !strings.Contains(request, "bank/") && !strings.Contains(request, `"project":"bank"`) {
 				return fmt.Sprintf("%s\ngets the answer %s", request, r.body)
 			}
 			if r.status/100 != 2 {

@@ -97,6 +97,22 @@ func TestExternalNameBelongsToOneProject(t *testing.T) {
 	n.games.put(201, theirs, "", plain("games.mall.example"))
 }
 
+// TestIndirectConflictHidesOtherProject places an app whose service then conflicts with that of another project.
+func TestIndirectConflictHidesOtherProject(t *testing.T) {
+	n := startNeighbors(t)
+	exposed := serviceSpec("pay", httpPort, `,"externalSupport":true,"externalName":"pay.mall.example"`)
+	n.bank.put(201, intentOf("bank", "inbound-intents/pay"), "", exposed)
+	n.games.put(200, mainGroup("games"), "", `"namespace":"games"`)
+	n.games.put(201, intentOf("games", "inbound-intents/pay"), "", exposed)
+
+	placed := `"namespace":"games","placements":[{"app":"web","clusters":[` + onMall + `]}]`
+	diff(t, "for the tenant", problemJSON(409, "it conflicts with an intent that you may not read: change it, or ask an admin"),
+		n.games.put(409, mainGroup("games"), "", placed).problem(t))
+	diff(t, "for an admin", problemJSON(409, "with this change, service games/app/v1/main/tg/pay: it conflicts with another intent: "+
+		`/spec/externalName "pay.mall.example" at the http port of the ingress gateways of cluster acme/mall is claimed by service bank/app/v1/main/tg/pay: choose another externalName`),
+		n.root.put(409, mainGroup("games"), "", placed).problem(t))
+}
+
 // TestRolloutKeepsItsNames tries to take the host, the port and the address that another project is rolling out.
 func TestRolloutKeepsItsNames(t *testing.T) {
 	n := startNeighbors(t)

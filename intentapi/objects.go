@@ -6,6 +6,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/labels"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/api/response"
@@ -157,7 +158,7 @@ func objectResponse(done commitResult) (*rest.Response, error) {
 }
 
 func objectNotFound(p intent.Path) error {
-	return intent.Errorf(intent.NotFound, "the %s %s does not exist", p.Kind().Noun(), p)
+	return intent.Errorf(intent.NotFound, "the %s does not exist", document.Name(p))
 }
 
 // objectBody returns an object as responses show it, without private keys. It returns nil for nil.

@@ -29,7 +29,7 @@ func TestCreateReadReplaceDelete(t *testing.T) {
 	want := parse(t, `{"metadata":{"name":"basket","resourceVersion":"3","generation":1,"createdAt":"2026-01-02T03:04:05Z","updatedAt":"2026-01-02T03:04:05Z"},
 		"spec":{"app":"basket","appLabel":"app=basket","serviceName":"basket","port":8080,"protocol":"HTTP","serviceMesh":"istio","authorization":"clients"}}`)
 	answer := created.decoded(t).(map[string]any)
-	diff(t, "warnings", []any{"inbound intent basket: the service runs on no cluster: add app basket to the placements of its group"}, answer["warnings"])
+	diff(t, "warnings", []any{"service basket: the service runs on no cluster: add app basket to the placements of its group"}, answer["warnings"])
 	delete(answer, "warnings")
 	diff(t, "created", want, any(answer))
 	diff(t, "ETag", `"3"`, created.header.Get("ETag"))
@@ -81,7 +81,7 @@ func TestMissingParent(t *testing.T) {
 	s := start(t)
 	missing := s.must(404, "POST", servicesPath, serviceBody)
 	diff(t, "without a group", parse(t, `{"type":"urn:meshwright:problem:not-found","title":"Not Found","status":404,
-		"detail":"the deployment intent group `+groupPath+` does not exist: create it first"}`), missing.problem(t))
+		"detail":"the `+objectName(groupPath)+` does not exist: create it first"}`), missing.problem(t))
 	s.must(201, "POST", groupsPath, `{"metadata":{"name":"production"},"spec":{"namespace":"shop"}}`)
 	s.must(409, "POST", servicesPath, serviceBody)
 	s.must(404, "GET", servicesPath, "")

@@ -15,6 +15,7 @@ import (
 
 	"github.com/santhosh-tekuri/jsonschema/v6"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/intentapi"
 )
@@ -139,6 +140,31 @@ func (c *openapiChecker) check(t testing.TB, method, path string, r reply) {
 		t.Errorf("%s %s: the body of %d differs from the OpenAPI document: %v\n%s", method, path, r.status, err, r.body)
 	}
 }
+
+// storagePath matches the path of a stored object.
+var storagePath = regexp.MustCompile(`/v2/(projects|cluster-providers|role-bindings|generators|rollouts|key-sets|retentions|shared-tokens|join-requests)/[\w./-]*\w`)
+
+// checkNoStoragePaths reports a message that contains a storage path, unless the request contained it too.
+// Every string with a space counts as a message, so that new fields are checked as well.
+func checkNoStoragePaths(t testing.TB, request string, r reply) {
+	t.Helper()
+	var body any
+	_ = json.Unmarshal([]byte(r.body), &body) // other media types contain no messages
+	forEachLeaf([]any{body, strings.Join(r.header.Values("Warning"), " ")}, func(leaf any, _ func(any)) {
+		message, _ := leaf.(string)
+		if !strings.Contains(message, " ") {
+			return
+		}
+		for _, path := range storagePath.FindAllString(message, -1) {
+			if !strings.Contains(request, path) {
+				t.Errorf("%.200s: a message contains a storage path instead of a name: %s", request, message)
+			}
+		}
+	})
+}
+
+// objectName returns the name by which messages refer to the object at a path.
+func objectName(path string) string { return document.Name(intent.Path(path)) }
 
 func escape(s string) string {
 	s = strings.NewReplacer("~", "~0", "/", "~1").Replace(s)

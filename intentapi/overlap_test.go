@@ -91,7 +91,7 @@ func TestOverridingWrite(t *testing.T) {
 	if strings.Contains(s.must(200, "GET", edge1+"/bundle", "").body, "/admin/*") {
 		t.Error("the first wave keeps the path that the write has removed")
 	}
-	diff(t, "below an object of the rollout", "its parent, the client "+guestPath+", exists only in rollout "+path.Base(rollout)+": wait for it to end, or abort it",
+	diff(t, "below an object of the rollout", "its parent, the "+objectName(guestPath)+", exists only in rollout "+path.Base(rollout)+": wait for it to end, or abort it",
 		s.must(409, "PUT", guestPath+"/access-points/read", storedRead).member(t, "detail"))
 }
 

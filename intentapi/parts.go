@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/problem"
@@ -158,7 +159,7 @@ func removePart(old *intent.Object, part emco.Part) *intent.Object {
 }
 
 func partNotFound(part emco.Part) error {
-	return intent.Errorf(intent.NotFound, "%s does not exist in the %s of %s", part.Name, part.Collection, part.Owner)
+	return intent.Errorf(intent.NotFound, "%s does not exist in the %s of %s", part.Name, part.Collection, document.Name(part.Owner))
 }
 
 // writePart changes a part of an object.

@@ -255,7 +255,7 @@ func TestTenantCannotBlockRelease(t *testing.T) {
 	policy := istioResource("AuthorizationPolicy", "shop", `{}`)
 	editor.must(201, "POST", tgPath+"/istio-resources", policy)
 	editor.must(201, "POST", tgPath+"/istio-resources", strings.Replace(policy, `"x"`, `"y"`, 1))
-	diff(t, "the first warning", "Istio resource shop/store/v1/production/traffic/y on acme/edge-1: the policy has a generated name on this cluster, "+
+	diff(t, "the first warning", "istioresource shop/store/v1/production/traffic/y on acme/edge-1: the policy has a generated name on this cluster, "+
 		"because spec.resource.metadata.name conflicts with Istio resource x, which is older: rename one of them",
 		root.must(200, "DELETE", quarantineOfEdge1, "").member(t, "warnings").([]any)[0])
 	root.must(200, "GET", edge1+"/bundle", "")

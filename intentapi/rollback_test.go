@@ -47,13 +47,13 @@ func TestRollbackValidatesAgain(t *testing.T) {
 	old.Spec = &spec
 	s.as("", intent.Op{Method: intent.Put, Path: servicePath, Object: &old})
 	s.must(200, "PUT", servicePath, strings.Replace(serviceBody, `"port"`, `"globalName":"basket.example","port"`, 1))
-	diff(t, "illegal by now", problemJSON(422, `version 8 can't be written again: the inbound intent is invalid`,
+	diff(t, "illegal by now", problemJSON(422, `version 8 can't be written again: the service is invalid`,
 		"/resourceVersion", "/spec/port: must be from 1 to 65535, is 0"),
 		s.must(422, "POST", servicePath+"/rollback", `{"resourceVersion":"8"}`).problem(t))
 
 	s.must(201, "POST", servicesPath, `{"metadata":{"name":"cart"},"spec":{"app":"basket","appLabel":"app=cart","serviceName":"cart","globalName":"basket.shop.mesh.internal","port":8080,"protocol":"HTTP"}}`)
 	diff(t, "taken by now", problemJSON(409, `version 5 can't be written again: it conflicts with another intent`,
-		"/resourceVersion", `/spec/serviceName: host "basket.shop.mesh.internal" is claimed by `+servicesPath+`/cart: choose another globalName, or add the port to that intent's ports`),
+		"/resourceVersion", `/spec/serviceName: host "basket.shop.mesh.internal" is claimed by `+objectName(servicesPath+"/cart")+`: choose another globalName, or add the port to that intent's ports`),
 		s.must(409, "POST", servicePath+"/rollback", `{"resourceVersion":"5"}`).problem(t))
 }
 

@@ -158,8 +158,8 @@ func TestRolloutEndsWithTheGrantsOfItsProject(t *testing.T) {
 	}
 	root.must(409, "POST", waiting+"/promote", "")
 
-	reason := "its author is no longer granted the change: " + groupOf("shop", "paused") + "/traffic-group-intents/t/inbound-intents/in: the inbound intent needs more than project shop is granted: " +
-		`/spec/globalName needs the host "api.shop.example": an admin must add it to spec.hostSuffixes of /v2/projects/shop`
+	reason := "its author is no longer granted the change: " + objectName(groupOf("shop", "paused")+"/traffic-group-intents/t/inbound-intents/in") + ": the service needs more than project shop is granted: " +
+		`/spec/globalName needs the host "api.shop.example": an admin must add it to spec.hostSuffixes of project shop`
 	diff(t, "resume", "rollout "+path.Base(paused)+" can only be rolled back, because "+reason, root.must(409, "POST", paused+"/resume", "").member(t, "detail"))
 	root.must(409, "POST", waiting+"/promote", "")
 

@@ -72,9 +72,9 @@ func TestRolloutConflicts(t *testing.T) {
 	rollout := s.must(202, "PUT", canaryPath+serverFirst, canary).header.Get("Location")
 	name := path.Base(rollout)
 	diff(t, "a second rollout", "rollout "+name+" changes the same objects or services: wait for it to end, or abort it", s.must(409, "PUT", guestPath+serverFirst, guest).member(t, "detail"))
-	diff(t, "a plain write", []any{"the write takes the routing rule " + canaryPath + " out of rollout " + name + ", and all clusters get the write at once; the rollout ends, and no cluster keeps anything else of it"},
+	diff(t, "a plain write", []any{"the write takes the " + objectName(canaryPath) + " out of rollout " + name + ", and all clusters get the write at once; the rollout ends, and no cluster keeps anything else of it"},
 		s.must(201, "PUT", canaryPath, otherCanary).member(t, "warnings"))
-	diff(t, "reason", "a later write contradicts it: both write the routing rule "+canaryPath, s.must(200, "GET", rollout, "").member(t, "reason"))
+	diff(t, "reason", "a later write contradicts it: both write the "+objectName(canaryPath), s.must(200, "GET", rollout, "").member(t, "reason"))
 }
 
 // TestRolloutReverted checks that a write of the old content is not lost.

@@ -204,6 +204,7 @@ func (s *server) do(method, path, body string, headers ...string) reply {
 		return r
 	}
 	s.openapi.check(s.t, method, path, r)
+	checkNoStoragePaths(s.t, method+" "+path+" "+body, r)
 	return r
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/problem"
@@ -147,7 +148,7 @@ func decodeOperation(decoder codec.Decoder, item map[string]any) (intent.Op, *up
 		}
 	}
 	if err == nil && kind != intent.KindAgentCA && !slices.Contains(intent.Kinds, kind) {
-		err = intent.Errorf(intent.Malformed, "%s is written by the server only", path)
+		err = intent.Errorf(intent.Malformed, "%s is written by the server only", document.Name(path))
 	}
 	if err != nil {
 		return op, nil, err

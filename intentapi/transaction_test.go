@@ -63,13 +63,13 @@ func TestInvalidTransactions(t *testing.T) {
 			"/operations/0/body/spec/port", "must be a whole number, is a boolean", "/operations/2/body/spec/port", "must be a whole number, is an array")},
 		"values of all bodies": {tx(op("PUT", servicePath, port(`0`)), good, op("PUT", servicePath, port(`"70000"`))), problemJSON(422, "the transaction has invalid objects",
 			"/operations/0/body/spec/port", "must be from 1 to 65535, is 0", "/operations/2/body/spec/port", "must be from 1 to 65535, is 70000")},
-		"absent": {tx(good, op("DELETE", servicesPath+"/x")), problemJSON(404, "operation 1, DELETE "+servicesPath+"/x: the inbound intent does not exist",
-			"/operations/1/path", "the inbound intent does not exist")},
-		"If-Match": {tx(good, op("DELETE", accessPath, `,"ifMatch":"1"`)), problemJSON(412, "operation 1, DELETE "+accessPath+": If-Match: the object is at resourceVersion 7: read it again and repeat the change",
+		"absent": {tx(good, op("DELETE", servicesPath+"/x")), problemJSON(404, objectName(servicesPath+"/x")+": the service does not exist",
+			"/operations/1/path", "the service does not exist")},
+		"If-Match": {tx(good, op("DELETE", accessPath, `,"ifMatch":"1"`)), problemJSON(412, objectName(accessPath)+": If-Match: the object is at resourceVersion 7: read it again and repeat the change",
 			"/operations/1/ifMatch", "If-Match: the object is at resourceVersion 7: read it again and repeat the change")},
 		"unknown cluster": {
 			tx(good, op("PUT", groupPath, `,"body":{"metadata":{"name":"production"},"spec":{"namespace":"shop","placements":[{"app":"a","clusters":[{"clusterProvider":"x","cluster":"y"}]}]}}`)),
-			problemJSON(409, "operation 1, PUT "+groupPath+": a placement names a cluster that does not exist: register it first",
+			problemJSON(409, objectName(groupPath)+": a placement names a cluster that does not exist: register it first",
 				"/operations/1/body/spec/placements/0/clusters/0", "cluster x/y does not exist"),
 		},
 	} {

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"strconv"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/problem"
@@ -26,12 +27,12 @@ func locateViolations(err error, p intent.Path) error {
 func describeViolations(rejection *intent.Error, place string) []field.Violation {
 	var out []field.Violation
 	for _, v := range rejection.Violations {
-		out = append(out, field.Violation{Field: place, Message: string(rejection.Path) + "#" + v.Field + ": " + v.Message})
+		out = append(out, field.Violation{Field: place, Message: document.Name(rejection.Path) + "#" + v.Field + ": " + v.Message})
 	}
 	return out
 }
 
-// locateOperation makes the rejection of a transaction name the operation that is refused.
+// locateOperation makes the rejection of a transaction name the object that is refused, and point to its operation.
 func locateOperation(err error, ops []intent.Op) error {
 	var rejection *intent.Error
 	if !errors.As(err, &rejection) || rejection.Path == "" || rejection.Op >= len(ops) { // without a path, the whole transaction is refused
@@ -48,7 +49,7 @@ func locateOperation(err error, ops []intent.Op) error {
 	}
 	at := "/operations/" + strconv.Itoa(rejection.Op)
 	located := *rejection
-	located.Detail = "operation " + strconv.Itoa(rejection.Op) + ", " + string(op.Method) + " " + string(op.Path) + ": " + rejection.Detail
+	located.Detail = document.Name(op.Path) + ": " + rejection.Detail
 	located.Violations = nil
 	switch {
 	case rejection.Path != "" && rejection.Path != op.Path:

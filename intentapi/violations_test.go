@@ -100,7 +100,7 @@ func TestInvalidInput(t *testing.T) {
 		},
 		{
 			"every violation of value", "POST", servicesPath, `{"metadata":{"name":"-x","labels":{"a b":"c"}},"spec":{"app":"","appLabel":"x","serviceName":"A","port":70000,"protocol":"SMTP"}}`, nil,
-			problemJSON(422, "the inbound intent is invalid",
+			problemJSON(422, "the service is invalid",
 				"/metadata/name", `"-x" must start and end with a letter or digit and hold only letters, digits, '-', '_' and '.'`,
 				"/metadata/labels/a b", `label key "a b": must be 1 to 63 letters, digits, '-', '_' and '.', starting and ending with a letter or digit`,
 				"/spec/app", "must not be empty",
@@ -111,7 +111,7 @@ func TestInvalidInput(t *testing.T) {
 		},
 		{
 			"another name than in the path", "PUT", servicePath, strings.Replace(serviceBody, `"name":"basket"`, `"name":"x"`, 1), nil,
-			problemJSON(422, "the inbound intent is invalid", "/metadata/name", `"x" is not the name in the path, "basket"`),
+			problemJSON(422, "the service is invalid", "/metadata/name", `"x" is not the name in the path, "basket"`),
 		},
 		{
 			"a name in the path that is none", "PUT", servicesPath + "/a%2Fb", serviceBody, nil,
@@ -123,12 +123,12 @@ func TestInvalidInput(t *testing.T) {
 		},
 		{
 			"host conflict", "POST", servicesPath, `{"metadata":{"name":"x"},"spec":{"app":"web","appLabel":"a=b","serviceName":"other","port":1,"protocol":"TCP","globalName":"basket.shop.mesh.internal"}}`, nil,
-			problemJSON(409, "it conflicts with another intent", "/spec/globalName", `host "basket.shop.mesh.internal" is claimed by `+servicePath+`: choose another globalName, or add the port to that intent's ports`),
+			problemJSON(409, "it conflicts with another intent", "/spec/globalName", `host "basket.shop.mesh.internal" is claimed by `+objectName(servicePath)+`: choose another globalName, or add the port to that intent's ports`),
 		},
 		{"no If-None-Match of a write", "PUT", servicePath, serviceBody, []string{`If-None-Match: "3"`}, problemJSON(400, "If-None-Match: must be * for a write")},
 		{
 			"deletion with children", "DELETE", servicePath, "", nil,
-			problemJSON(409, "it still has children, "+clientPath+" for one: delete them first, or all at once with --cascade or ?cascade=true"),
+			problemJSON(409, "it still has children, "+objectName(clientPath)+" for one: delete them first, or all at once with --cascade or ?cascade=true"),
 		},
 		{
 			"unknown key of EMCO's", "POST", clustersPath + "/edge-1/kv-pairs", `{"spec":{"kv":[{"istioIngressGatewayAddress":"192.0.2.7"},{"color":"red"}]}}`, nil,

@@ -56,7 +56,7 @@ func (r *request) serviceQuestion() (q traffic.Question, err error) {
 	if p, kind, err := intent.ParsePath(service); err == nil && (kind == intent.KindService || kind == intent.KindExternalService) {
 		q.Service = p
 	} else if q.Host = strings.ToLower(service); field.CheckFullHost(q.Host) != "" {
-		return q, rest.InvalidParameter("service", "must be the path of an inbound or outbound intent, or a host name such as api.example.com")
+		return q, rest.InvalidParameter("service", "must be the path of a service or an external service, or a host name such as api.example.com")
 	}
 	if text, isGiven := r.Gin.GetQuery("port"); isGiven {
 		if q.Port, err = strconv.Atoi(text); err != nil || field.CheckPort(q.Port) != "" {

@@ -48,7 +48,7 @@ func TestDecodeRefuses(t *testing.T) {
 		group("apps: [a], selector: {matchLabels: {tier: shop}}"):      "/spec/placements/0/selector/matchLabels is not needed: write the labels directly, as in selector: {tier: shop}",
 		"kind: IstioResource, metadata: {name: r}, spec: {cluster: a}": "/spec/cluster is not a known field: did you mean clusters?",
 	} {
-		if _, err := parse("{apiVersion: meshwright.io/v1, " + text + "}"); err == nil || err.Error() != "[{"+want+"}]" {
+		if _, err := parse("{apiVersion: meshwright.io/v1, " + text + "}"); err == nil || err.Error() != "invalid: "+want {
 			t.Errorf("%s: got %v, want %s", text, err, want)
 		}
 	}

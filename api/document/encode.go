@@ -34,7 +34,7 @@ func Encode(objects []Object) ([]map[string]any, error) {
 	byPath, hasChildren := map[intent.Path]*Object{}, map[intent.Path]bool{}
 	for i, o := range objects {
 		if FormOf(o.Path.Kind()) == nil {
-			return nil, fmt.Errorf("%s is written by the server only, and has no document", o.Path)
+			return nil, fmt.Errorf("%s is written by the server only, and has no document", Name(o.Path))
 		}
 		byPath[o.Path], hasChildren[o.Path.Parent()] = &objects[i], true
 	}
@@ -53,7 +53,7 @@ func Encode(objects []Object) ([]map[string]any, error) {
 	for i, o := range tops {
 		var err error
 		if documents[i], err = e.encode(o); err != nil {
-			return nil, fmt.Errorf("write the document of %s: %w", o.Path, err)
+			return nil, fmt.Errorf("write the document of %s: %w", Name(o.Path), err)
 		}
 	}
 	return documents, nil

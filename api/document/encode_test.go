@@ -38,7 +38,7 @@ func parse(text string) (ops []intent.Op, err error) {
 		fields, _ := value.(map[string]any)
 		objects, violations := document.Decode(fields)
 		if len(violations) > 0 {
-			return nil, fmt.Errorf("%v", violations)
+			return nil, &intent.Error{Detail: "invalid", Violations: violations}
 		}
 		for _, o := range objects {
 			if o.IsImplied && slices.ContainsFunc(ops, func(op intent.Op) bool { return op.Path == o.Path }) {

@@ -1,11 +1,12 @@
 package document
 
 import (
-	"regexp"
+	"errors"
 	"slices"
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/field"
 )
 
 // The names that documents and the command line may leave out.
@@ -32,6 +33,19 @@ func Name(p intent.Path) string {
 		return string(p)
 	}
 	return strings.TrimSpace(NounOf(p.Kind()).Singular + " " + FullName(p))
+}
+
+// Mention returns the [Name] of an object as an argument for [intent.Errorf] or [field.Violations.Add],
+// which record that the message names the object.
+func Mention(p intent.Path) field.Mention { return field.Mention{Path: string(p), Name: Name(p)} }
+
+// DescribeError returns the message of an error. If the error is the rejection of an object, the
+// message begins with the [Name] of that object.
+func DescribeError(err error) string {
+	if rejection, ok := errors.AsType[*intent.Error](err); ok && rejection.Path != "" {
+		return Name(rejection.Path) + ": " + err.Error()
+	}
+	return err.Error()
 }
 
 // QualifiedName returns the [Name] of an object as one word, such as "service/shop/prod/catalog".
@@ -129,51 +143,3 @@ func parseFullName(kind intent.Kind, names []string) intent.Path {
 	}
 	return fillTemplate(kind, names)
 }
-
-// pathInText matches a REST path, and the character before it. A path in quotation marks or in a URL is a user's own text.
-var pathInText = regexp.MustCompile(`(?:^|[\s(\[,:=])(/v2/[\w./-]*[[:alnum:]])`)
-
-// callPrefix matches the text before the path of a call in a list such as "GET /items, /v2/projects/7". Such a
-// path belongs to the user's API, and may well look like that of a project.
-var callPrefix = regexp.MustCompile(`\b(GET|HEAD|POST|PUT|PATCH|DELETE|OPTIONS) (/\S*, )*$`)
-
-// operationPrefix matches the text with which a rejection begins that is about one operation of a transaction.
-var operationPrefix = regexp.MustCompile(`\boperation \d+, [A-Z]+ $`)
-
-// ReplacePaths returns a message with the [Name] of each object in the place of its REST path. The
-// name also replaces the noun before the path: "the inbound intent PATH" becomes "the service NAME".
-func ReplacePaths(text string) string {
-	if !strings.Contains(text, "/v2/") {
-		return text
-	}
-	var out strings.Builder
-	done := 0
-	for _, match := range pathInText.FindAllStringSubmatchIndex(text, -1) {
-		before := text[done:match[2]]
-		p, kind, err := intent.ParsePath(text[match[2]:match[3]])
-		if err != nil || kind == intent.KindProject && callPrefix.MatchString(before) {
-			continue
-		}
-		before = operationPrefix.ReplaceAllString(before, "")
-		for _, noun := range []string{kind.Noun(), NounOf(kind).Singular} {
-			if rest, ok := strings.CutSuffix(before, noun+" "); ok && (rest == "" || strings.HasSuffix(rest, " ")) {
-				before = rest
-				break
-			}
-		}
-		out.WriteString(before + Name(p))
-		done = match[3]
-	}
-	return out.String() + text[done:]
-}
-
-// restNouns replaces the nouns of the REST API with those of documents.
-var restNouns = strings.NewReplacer(
-	"in the inbound intent", "in the document", // a reader would take "the service" for that of Kubernetes
-	"an inbound intent", "a service", "inbound intent", "service", "outbound intent", "external service",
-	"deployment intent group", "group", "traffic group intent", "traffic group",
-)
-
-// Reword returns a rejection or a warning of the server in the terms of documents: with their kinds, and with
-// names as in [ReplacePaths]. It is not for text that may have a user's own words, such as a description.
-func Reword(message string) string { return restNouns.Replace(ReplacePaths(message)) }

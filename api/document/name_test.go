@@ -64,32 +64,6 @@ func TestNamesLeadBack(t *testing.T) {
 	}
 }
 
-func TestReplacePaths(t *testing.T) {
-	const catalog = shortGroup + "/traffic-group-intents/default/inbound-intents/catalog"
-	for text, want := range map[string]string{
-		"the inbound intent " + catalog + " does not exist":                                        "the service shop/prod/catalog does not exist",
-		catalog + ": see (" + shortGroup + "), " + catalog + ".":                                   "service shop/prod/catalog: see (group shop/prod), service shop/prod/catalog.",
-		"409: operation 3, PUT " + catalog + ": it conflicts":                                      "409: service shop/prod/catalog: it conflicts",
-		"the subproject /v2/projects/a":                                                            "the subproject project a",
-		`GET /a, /v2/projects/7, "/v2/projects/7" and https://example.com/v2/projects/7 /v2/items`: "",
-	} {
-		if want == "" {
-			want = text
-		}
-		if got := document.ReplacePaths(text); got != want {
-			t.Errorf("ReplacePaths(%q) = %q, want %q", text, got, want)
-		}
-	}
-}
-
-func TestReword(t *testing.T) {
-	const want = "the group shop/prod has a service and an external service: the group needs more"
-	got := document.Reword("the deployment intent group " + shortGroup + " has an inbound intent and an outbound intent: the deployment intent group needs more")
-	if got != want {
-		t.Errorf("the message is %q, want %q", got, want)
-	}
-}
-
 func TestFindSimilar(t *testing.T) {
 	known := []string{"cart", "catalog", "shop-1", "shop-2"}
 	for name, want := range map[string][]string{
@@ -105,7 +79,6 @@ func FuzzReference(f *testing.F) {
 	f.Add("client", "shop/prod/web/catalog/frontend")
 	f.Add("Role-Bindings", "../x")
 	f.Fuzz(func(t *testing.T, word, name string) {
-		document.ReplacePaths(word + name)
 		noun, err := document.ParseNoun(word)
 		if err != nil {
 			return

@@ -44,20 +44,27 @@ type Error struct {
 	Path       Path   // of the object that the operation is about, if known
 	Detail     string // one sentence: the problem and its fix
 	Violations []field.Violation
+
+	Mentions []field.Mention `json:"-"` // the objects that Detail names
 }
 
-// Errorf returns an Error without violations.
+// Errorf returns an Error without violations. If an argument is another Error, the result inherits its mentions.
 func Errorf(kind ErrorKind, format string, args ...any) *Error {
-	return &Error{Kind: kind, Detail: fmt.Sprintf(format, args...)}
+	e := &Error{Kind: kind, Detail: fmt.Sprintf(format, args...), Mentions: field.MentionsIn(args)}
+	for _, arg := range args {
+		if cause, ok := arg.(*Error); ok {
+			e.Mentions = append(e.Mentions, cause.Mentions...)
+			for _, v := range cause.Violations {
+				e.Mentions = append(e.Mentions, v.Mentions...)
+			}
+		}
+	}
+	return e
 }
 
-// Error returns the detail and all violations in one line.
+// Error returns the detail and all violations in one line. It does not name the object at Path.
 func (e *Error) Error() string {
 	var b strings.Builder
-	if e.Path != "" {
-		b.WriteString(string(e.Path))
-		b.WriteString(": ")
-	}
 	b.WriteString(e.Detail)
 	for i, v := range e.Violations {
 		if i == 0 {

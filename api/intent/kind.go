@@ -54,13 +54,13 @@ var kindDetails = map[Kind]struct {
 }{
 	KindCluster:         {"cluster", func() Spec { return &ClusterSpec{} }},
 	KindLogicalCloud:    {"logical cloud", func() Spec { return &LogicalCloudSpec{} }},
-	KindGroup:           {"deployment intent group", func() Spec { return &GroupSpec{} }},
-	KindTrafficGroup:    {"traffic group intent", func() Spec { return &TrafficGroupSpec{} }},
-	KindService:         {"inbound intent", func() Spec { return &ServiceSpec{} }},
+	KindGroup:           {"group", func() Spec { return &GroupSpec{} }},
+	KindTrafficGroup:    {"traffic group", func() Spec { return &TrafficGroupSpec{} }},
+	KindService:         {"service", func() Spec { return &ServiceSpec{} }},
 	KindClient:          {"client", func() Spec { return &ClientSpec{} }},
 	KindAccessPoint:     {"access point", func() Spec { return &AccessPointSpec{} }},
-	KindRoutingRule:     {"routing rule", func() Spec { return &RoutingRuleSpec{} }},
-	KindExternalService: {"outbound intent", func() Spec { return &ExternalServiceSpec{} }},
+	KindRoutingRule:     {"route", func() Spec { return &RoutingRuleSpec{} }},
+	KindExternalService: {"external service", func() Spec { return &ExternalServiceSpec{} }},
 	KindIstioResource:   {"Istio resource", func() Spec { return &IstioResourceSpec{} }},
 	KindProject:         {"project", func() Spec { return &ProjectSpec{} }},
 	KindRoleBinding:     {"role binding", func() Spec { return &RoleBindingSpec{} }},
@@ -75,7 +75,7 @@ var kindDetails = map[Kind]struct {
 	KindDrainingRoute:   {"retention", func() Spec { return &DrainingRouteSpec{} }},
 }
 
-// Noun returns how messages call an object of kind k, such as "inbound intent".
+// Noun returns how messages call an object of kind k, such as "external service".
 func (k Kind) Noun() string { return kindDetails[k].noun }
 
 // NewSpec returns an empty spec for a kind, to decode into, or nil for an

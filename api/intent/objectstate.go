@@ -34,7 +34,7 @@ func (s *ObjectState) Validate(p Path) error {
 	}
 	if vip, at := s.VirtualAddresses, v.In("virtualAddresses"); vip != nil {
 		if p.Kind() != KindService && p.Kind() != KindExternalService || !vip.V4.Is4() || !vip.V6.Is6() || !vip.V4.IsGlobalUnicast() || !vip.V6.IsGlobalUnicast() {
-			at.Add("must be the IPv4 and the IPv6 address of an inbound or outbound intent")
+			at.Add("must be the IPv4 and the IPv6 address of a service or an external service")
 		}
 		for _, address := range []netip.Addr{vip.V4, vip.V6} {
 			at.Check(checkIstiodRanges(netip.PrefixFrom(address, address.BitLen())))

@@ -50,14 +50,14 @@ func (s *ServiceSpec) add(other *ServiceSpec) {
 	if other.TLSMode() == TLSMutual {
 		s.Management = other.Management
 	}
-	mergeShared(reflect.ValueOf(s).Elem(), reflect.ValueOf(other).Elem(), "", &field.Violations{}, "")
+	mergeShared(reflect.ValueOf(s).Elem(), reflect.ValueOf(other).Elem(), "", &field.Violations{}, field.Mention{})
 }
 
 // mergeShared fills in the empty shared fields of the struct ours from theirs, which belongs
 // to the service intent other. It adds a violation for each shared field that both give differently.
 // The tag service of a field says whether it is shared, see [ServiceSpec]; fields without
 // the tag follow defaultRule.
-func mergeShared(ours, theirs reflect.Value, defaultRule string, v *field.Violations, other Path) {
+func mergeShared(ours, theirs reflect.Value, defaultRule string, v *field.Violations, other field.Mention) {
 	for i := range ours.NumField() {
 		tag, a, b := ours.Type().Field(i).Tag, ours.Field(i), theirs.Field(i)
 		name, _, _ := strings.Cut(tag.Get("json"), ",")
@@ -104,11 +104,11 @@ func (p ServicePort) describe() string {
 
 // CheckAgreement adds a violation for each field in which a service intent contradicts another one
 // of the same service. The function host returns the global name of a service intent.
-func CheckAgreement(in, other *Object, host func(*Object) string, v *field.Violations) {
+func CheckAgreement(in, other *Object, otherName field.Mention, host func(*Object) string, v *field.Violations) {
 	spec, theirs := in.ServiceSpec(), other.ServiceSpec()
 	same := func(at *field.Violations, ours, theirs string) {
 		if ours != theirs {
-			at.Add("%s describes the same service with %q: give the same", other.Path, theirs)
+			at.Add("%s describes the same service with %q: give the same", otherName, theirs)
 		}
 	}
 	same(v.In("appLabel"), spec.AppLabel, theirs.AppLabel)
@@ -122,16 +122,16 @@ func CheckAgreement(in, other *Object, host func(*Object) string, v *field.Viola
 		// With SIMPLE, the app itself terminates TLS. With the others, it gets plain text.
 		same(v.In("management").In("tlsType"), ours, mode)
 	}
-	spec.checkSamePorts(other, v)
+	spec.checkSamePorts(other, otherName, v)
 	merged := *spec
-	mergeShared(reflect.ValueOf(&merged).Elem(), reflect.ValueOf(theirs).Elem(), "", v, other.Path)
+	mergeShared(reflect.ValueOf(&merged).Elem(), reflect.ValueOf(theirs).Elem(), "", v, otherName)
 	MergeServiceSpecs([]*Object{in, other}).validateScope(v)
-	spec.checkSameCallers(other, v)
+	spec.checkSameCallers(other, otherName, v)
 }
 
 // checkSamePorts refuses ports that another service intent of the same service describes
 // differently.
-func (s *ServiceSpec) checkSamePorts(other *Object, v *field.Violations) {
+func (s *ServiceSpec) checkSamePorts(other *Object, otherName field.Mention, v *field.Violations) {
 	for i, p := range s.AllPorts() {
 		at := v.In("port")
 		if i > 0 {
@@ -140,9 +140,9 @@ func (s *ServiceSpec) checkSamePorts(other *Object, v *field.Violations) {
 		for _, theirs := range other.ServiceSpec().AllPorts() {
 			switch isSame := p.hasSameNumber(theirs); {
 			case isSame && p.describe() != theirs.describe():
-				at.Add("%s describes port %d of the same service as %s: give the same", other.Path, p.Port, theirs.describe())
+				at.Add("%s describes port %d of the same service as %s: give the same", otherName, p.Port, theirs.describe())
 			case !isSame && p.Name == theirs.Name:
-				at.In("name").Add("%q names port %d of the same service in %s", p.Name, theirs.Port, other.Path)
+				at.In("name").Add("%q names port %d of the same service in %s", p.Name, theirs.Port, otherName)
 			}
 		}
 	}
@@ -151,7 +151,7 @@ func (s *ServiceSpec) checkSamePorts(other *Object, v *field.Violations) {
 // checkSameCallers refuses a service intent that admits everybody to a port where another
 // service intent of the same service asks for a declared client or a token. It compares the ports
 // of the pods, because that is where Istio checks callers.
-func (s *ServiceSpec) checkSameCallers(other *Object, v *field.Violations) {
+func (s *ServiceSpec) checkSameCallers(other *Object, otherName field.Mention, v *field.Violations) {
 	theirs := other.ServiceSpec()
 	i := slices.IndexFunc(s.AllPorts(), func(p ServicePort) bool { return slices.ContainsFunc(theirs.AllPorts(), p.leadsToSamePort) })
 	if i < 0 {
@@ -160,10 +160,10 @@ func (s *ServiceSpec) checkSameCallers(other *Object, v *field.Violations) {
 	shared := s.AllPorts()[i].PodPort()
 	switch isOpen := s.Authorization == AuthorizeOpen; {
 	case isOpen != (theirs.Authorization == AuthorizeOpen):
-		v.In("authorization").Add("%s leads to port %d of the same pods with %q: either both are open or none is", other.Path, shared, theirs.Authorization)
+		v.In("authorization").Add("%s leads to port %d of the same pods with %q: either both are open or none is", otherName, shared, theirs.Authorization)
 	case s.IsAudited() != theirs.IsAudited():
-		v.In("authorization").Add("%s leads to port %d of the same pods with %q: either both are audited or none is", other.Path, shared, theirs.Authorization)
+		v.In("authorization").Add("%s leads to port %d of the same pods with %q: either both are audited or none is", otherName, shared, theirs.Authorization)
 	case !isOpen && s.ExternalSupport && theirs.ExternalSupport && (len(s.JWT) == 0) != (len(theirs.JWT) == 0):
-		v.In("jwt").Add("of this intent and %s, which both expose port %d of the same pods, one asks callers outside the mesh for a token and one does not: give both a jwt or none, or expose the service by one of them", other.Path, shared)
+		v.In("jwt").Add("of this intent and %s, which both expose port %d of the same pods, one asks callers outside the mesh for a token and one does not: give both a jwt or none, or expose the service by one of them", otherName, shared)
 	}
 }

@@ -30,7 +30,7 @@ func (c *Cluster) findWriter(t *resource.Type, o *unstructured.Unstructured) str
 	isRolloutController := func(f metav1.ManagedFieldsEntry) bool { return slices.Contains(rolloutControllers, f.Manager) }
 	switch annotations := o.GetAnnotations(); {
 	case t.ID == resource.ServiceEntry && c.needsAllocatedAddress(t, o):
-		return "its calls need the address that istiod allocates only in the API server: to move it, give it addresses or write an outbound intent"
+		return "its calls need the address that istiod allocates only in the API server: to move it, give it addresses or write an external service"
 	case t.ID == resource.WorkloadEntry && (annotations["proxy.istio.io/health-checks-enabled"] != "" || annotations["istio.io/autoRegistrationGroup"] != ""):
 		return "istiod records its workload's health and connection only in the API server"
 	case slices.ContainsFunc(o.GetManagedFields(), isRolloutController):

@@ -12,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -150,7 +151,7 @@ func (c *Cluster) plan(o, delivered *unstructured.Unstructured) Item {
 	if item.Reason = c.findWriter(t, o); item.Reason != "" {
 		if delivered != nil {
 			item.Decision = Refuse
-			item.addRemark(fmt.Sprintf("delete %s, whose copy hides it", originOf(delivered)))
+			item.addRemark(fmt.Sprintf("delete %s, whose copy hides it", document.Name(originOf(delivered))))
 		}
 		return item
 	}
@@ -166,7 +167,7 @@ func (c *Cluster) plan(o, delivered *unstructured.Unstructured) Item {
 		item.Decision = Update
 	default:
 		item.Decision, item.Intent = Refuse, ""
-		item.Reason = fmt.Sprintf("the cluster gets another object of this name from %s: delete or rename one of them", origin)
+		item.Reason = fmt.Sprintf("the cluster gets another object of this name from %s: delete or rename one of them", document.Name(origin))
 	}
 	return item
 }

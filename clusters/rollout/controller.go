@@ -14,6 +14,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/clusters/delivery"
@@ -112,7 +113,7 @@ func (c *Controller) decide(ctx context.Context, st *state.State, o *intent.Obje
 	}
 	if r.Progress.Phase != waves.RollingBack && c.isAffected(w.verified, st, o) {
 		if err := Verify(ctx, st, o); err != nil {
-			return Decision{waves.Abort, "a later write contradicts it: " + err.Error()}
+			return Decision{waves.Abort, "a later write contradicts it: " + document.DescribeError(err)}
 		}
 	}
 	w.verified = st

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/internal/state"
@@ -30,7 +31,7 @@ func LostGrant(ctx context.Context, st *state.State, rollout *intent.Object) str
 	if err == nil {
 		return ""
 	}
-	return "its author is no longer granted the change: " + err.Error()
+	return "its author is no longer granted the change: " + document.DescribeError(err)
 }
 
 // grantWatch has the projects, as they were when they last granted the change of a rollout.

@@ -18,7 +18,6 @@ import (
 	"github.com/spf13/cobra"
 	_ "golang.org/x/crypto/x509roots/fallback" // The container image has no file of public CAs.
 
-	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/cmd/internal/clustercmd"
 	"github.com/meshwright/meshwright/cmd/internal/intentcmd"
@@ -50,7 +49,7 @@ func run(args []string, stdin io.Reader, stdout, stderr io.Writer, env cli.Envir
 		err = cli.ExplainCommandLine(cmd, err)
 	}
 	if err != nil && !errors.Is(err, cli.ErrDifferent) && !errors.As(err, new(*cli.CallError)) {
-		fmt.Fprintln(stderr, "meshwright:", document.Reword(err.Error()))
+		fmt.Fprintln(stderr, "meshwright:", err.Error())
 	}
 	if client.HasStatus(err, http.StatusUnauthorized) {
 		fmt.Fprintln(stderr, "Sign in with `meshwright login`, or give a valid token or client certificate.")

@@ -58,7 +58,7 @@ func (p *Problem) Error() string {
 	}
 	for _, v := range p.Errors {
 		line := v.String()
-		if !strings.HasSuffix(p.Detail, " "+line) {
+		if !strings.HasSuffix(" "+p.Detail, " "+line) {
 			b.WriteString("\n  " + line)
 		}
 	}

@@ -99,7 +99,7 @@ func TestInvalidDocuments(t *testing.T) {
 		"number as name": {"anchor: /v2/cluster-providers/edge/clusters\nmetadata: {name: 5}\n", "metadata.name must be text, is 5"},
 		"other name":     {"anchor: " + group + "\nmetadata: {name: h}\n", `metadata.name is "h", but the name in the anchor is "g"`},
 		"metadata":       {"anchor: " + group + "\nmetadata: [a]\n", "metadata must be an object"},
-		"twice":          {"anchor: " + group + "\n---\nanchor: " + group + "\n", "in.yaml:3 (document 2): " + group + " is already described at in.yaml:1 (document 1)"},
+		"twice":          {"anchor: " + group + "\n---\nanchor: " + group + "\n", "in.yaml:3 (document 2): group p/ca/v1/g is already described at in.yaml:1 (document 1)"},
 		"same key twice": {"anchor: " + group + "\nanchor: " + group + "\n", `line 2: "anchor" is already given at line 1`},
 		"key no text":    {"anchor: " + group + "\nspec: {[a]: b}\n", "line 2: a key must be a string"},
 		"too deep":       {"anchor: " + group + "\nspec: " + strings.Repeat("[", 200) + strings.Repeat("]", 200), "nests more than 64 levels"},

@@ -100,11 +100,11 @@ components:
     groupIntent: { name: groupIntent, in: path, required: true, description: "The name of the list.", schema: { $ref: '#/components/schemas/Name' } }
     clusterReference: { name: clusterReference, in: path, required: true, description: "The cluster reference.", schema: { $ref: '#/components/schemas/Name' } }
     tg: { name: tg, in: path, required: true, description: "The traffic group intent.", schema: { $ref: '#/components/schemas/Name' } }
-    inbound: { name: inbound, in: path, required: true, description: "The inbound intent.", schema: { $ref: '#/components/schemas/Name' } }
+    inbound: { name: inbound, in: path, required: true, description: "The service.", schema: { $ref: '#/components/schemas/Name' } }
     client: { name: client, in: path, required: true, description: "The client.", schema: { $ref: '#/components/schemas/Name' } }
     ap: { name: ap, in: path, required: true, description: "The access point.", schema: { $ref: '#/components/schemas/Name' } }
     rule: { name: rule, in: path, required: true, description: "The routing rule.", schema: { $ref: '#/components/schemas/Name' } }
-    outbound: { name: outbound, in: path, required: true, description: "The outbound intent.", schema: { $ref: '#/components/schemas/Name' } }
+    outbound: { name: outbound, in: path, required: true, description: "The external service.", schema: { $ref: '#/components/schemas/Name' } }
     name: { name: name, in: path, required: true, description: "The Istio resource.", schema: { $ref: '#/components/schemas/Name' } }
     binding: { name: binding, in: path, required: true, description: "The role binding.", schema: { $ref: '#/components/schemas/Name' } }
     generator: { name: generator, in: path, required: true, description: 'The external generator.', schema: { $ref: '#/components/schemas/Name' } }
@@ -344,7 +344,7 @@ components:
     trafficPath:
       name: path
       in: query
-      description: 'Only calls from and to the apps of this deployment intent group, or of all groups below this path. The path of an inbound or outbound intent gives only the calls of that service.'
+      description: 'Only calls from and to the apps of this deployment intent group, or of all groups below this path. The path of a service or an external service gives only the calls of that service.'
       schema: { type: string }
     trafficCluster:
       name: cluster
@@ -361,7 +361,7 @@ components:
       name: service
       in: query
       required: true
-      description: 'The path of an inbound or outbound intent, or a host name: the global name of a service, or one outside the mesh.'
+      description: 'The path of a service or an external service, or a host name: the global name of a service, or one outside the mesh.'
       schema: { type: string }
     callCluster:
       name: cluster
@@ -1127,7 +1127,7 @@ components:
               description: >-
                 Generate a Sidecar for the namespace on each cluster where the group's apps run. The sidecars then get
                 only the configuration of Istio's root namespace, and of the services that intents let the namespace call there:
-                services, outbound services, and ServiceEntries in Istio resources. The Sidecar is for the whole
+                services, external services, and ServiceEntries in Istio resources. The Sidecar is for the whole
                 namespace, so it includes the services that clients of other groups call from there, and the namespace can't have
                 another Sidecar without a workloadSelector. It limits the configuration of the sidecars, not the services that the apps may
                 call.
@@ -1195,7 +1195,7 @@ components:
         the intent limits the calls of clients, the status says that this has no effect, and the bundle has a
         NetworkPolicy as above.
 
-        Several inbound intents of a group may describe one service: those with the same `app` and `serviceName`. They
+        Several services of a group may describe one Kubernetes Service: those with the same `app` and `serviceName`. They
         add up. The service has the ports, clients, routing rules and exposures of all of them. A client may call the
         ports of its own intent. Once one of them limits who may call, all do, except those with `authorization: open`.
         A port takes mutual TLS only if one of them says so, which is the default of `management.tlsType`. If two of
@@ -1288,7 +1288,7 @@ components:
               description: >-
                 Admit only clients with `cidrs` from outside the mesh, even if there is none. While there is one,
                 that holds without this field. A write that removes the last `cidrs` of an exposed service sets it in the
-                same transaction, unless that transaction also writes the inbound intent.
+                same transaction, unless that transaction also writes the service.
             externalCerts:
               type: object
               additionalProperties: false
@@ -1508,7 +1508,7 @@ components:
               type: object
               required: [project, compositeApp, version, group]
               additionalProperties: false
-              description: 'The group of the client''s app, if it is not the group of the inbound intent.'
+              description: 'The group of the client''s app, if it is not the group of the service.'
               properties:
                 project: { $ref: '#/components/schemas/Name', description: 'The project of the group. Another project must list this one in its `clientProjects` before a tenant may name it.' }
                 compositeApp: { $ref: '#/components/schemas/Name', description: 'The composite app of the group.' }
@@ -1540,7 +1540,7 @@ components:
               type: array
               description: >-
                 The end users that the access point is for. A user matches an entry if the token is from its `issuer`,
-                which must be in the inbound intent's `jwt` (409), for one of its `subjects`, if there are any, and
+                which must be in the service's `jwt` (409), for one of its `subjects`, if there are any, and
                 has one of the values for each of its `claims`. A user has to match one entry. TCP and TLS ports have
                 no tokens: ALLOW allows nothing there, and DENY denies every call of the client to those of these
                 ports that are in `ports`.
@@ -1586,7 +1586,7 @@ components:
       required: [labels]
       additionalProperties: false
       description: >-
-        A version of the service: the pods that have these labels and the inbound intent's appLabel. Meshwright does
+        A version of the service: the pods that have these labels and the service's appLabel. Meshwright does
         not know on which clusters such pods run. Calls to a version are distributed and fail over like all calls of
         the service. Behind an east-west gateway, Envoy selects the pods itself, so targetPort is required if the
         Kubernetes service has another port than its pods.
@@ -1604,7 +1604,7 @@ components:
       required: [metadata, spec]
       additionalProperties: false
       description: |
-        How the calls of clients to the inbound service are routed. A rule applies to the global name and to the
+        How the calls of clients to the service are routed. A rule applies to the global name and to the
         Kubernetes name of the service. It becomes a VirtualService in each namespace from which clients call, one for
         the Kubernetes name where the service runs, and subsets in the DestinationRules. Calls that match no rule go
         to the whole service.
@@ -1646,7 +1646,7 @@ components:
                   clients:
                     type: array
                     items: { type: string }
-                    description: 'Names of clients of this inbound intent. They are identified by namespace and app label, so callers outside the mesh never match.'
+                    description: 'Names of clients of this service. They are identified by namespace and app label, so callers outside the mesh never match.'
             split:
               type: array
               description: >-
@@ -1707,7 +1707,7 @@ components:
                 inbound:
                   type: string
                   description: >-
-                    Another inbound intent of the traffic group, which must have an HTTP port and be in the mesh. Only
+                    Another service of the traffic group, which must have an HTTP port and be in the mesh. Only
                     calls from namespaces from which its own clients call, too, are mirrored.
                 percent: { type: number, minimum: 0, maximum: 100, default: 100, description: 'The percentage of the calls that are copied.' }
             rewrite:
@@ -1750,12 +1750,12 @@ components:
       additionalProperties: false
       description: |
         A service outside the mesh. Only the namespace of the group can call it, on each cluster where the app runs.
-        If outbound intents have the same host, in one namespace of a cluster, they share a
+        If external services have the same host, in one namespace of a cluster, they share a
         ServiceEntry, and must have the same resolution, endpoints and egressGateway.
 
         Those that also have the same port must have the same protocol, and originate TLS with the same sni or not at
         all. Their credentials may differ if their appLabels do. The host must not be the
-        global name or the Kubernetes name of an inbound intent's service, or in a ServiceEntry of an Istio resource
+        global name or the Kubernetes name of a service, or in a ServiceEntry of an Istio resource
         on the same cluster (409).
       properties:
         metadata: { $ref: '#/components/schemas/Metadata' }
@@ -1938,8 +1938,8 @@ components:
             clusterSelector: { $ref: '#/components/schemas/Selector', description: 'Grants the clusters that have all of these labels, in addition to those in `clusters`.' }
             namespaces: { type: array, items: { type: string }, description: 'The namespaces that it may configure, with the host names of their services.' }
             hostSuffixes: { type: array, items: { type: string }, description: 'The other hosts that it may give its services, inside and outside the mesh. `games.example` grants this host and all below it.' }
-            externalHosts: { type: array, items: { type: string }, description: 'The suffixes of the hosts that its own pods may call through outbound intents and Istio resources.' }
-            cidrs: { type: array, items: { type: string }, description: 'The IP addresses that its outbound intents and Istio resources may have.' }
+            externalHosts: { type: array, items: { type: string }, description: 'The suffixes of the hosts that its own pods may call through external services and Istio resources.' }
+            cidrs: { type: array, items: { type: string }, description: 'The IP addresses that its external services and Istio resources may have.' }
             ingressPorts: { type: array, items: { type: integer }, description: 'The ports of the ingress gateways at which it may expose plain TCP.' }
             resourceKinds: { type: array, items: { type: string }, description: 'The kinds of its Istio resources, such as AuthorizationPolicy.' }
             credentialNames: { type: array, items: { type: string }, description: 'The Secrets in the clusters that it may name.' }
@@ -1953,7 +1953,7 @@ components:
               properties:
                 rollouts: { type: integer, description: 'The rollouts of its tenants that have not ended. The default is 4.' }
                 watches: { type: integer, description: 'The watches and waiting requests of its viewers and editors on one node. The default is 256.' }
-                addresses: { type: integer, description: 'Its inbound and outbound intents that have a virtual address. The default is a 64th of the range, which is 1,024 for the default range.' }
+                addresses: { type: integer, description: 'Its services and external services that have a virtual address. The default is a 64th of the range, which is 1,024 for the default range.' }
                 intents: { type: integer, description: 'Its stored objects, with those in its running rollouts. The default is 10,000.' }
                 intentBytes: { type: integer, description: 'The size of its stored objects. The default is 32 MiB.' }
                 keySets: { type: integer, description: 'The entries of `jwt` in its intents whose keys Meshwright fetches. The default is 256.' }
@@ -2028,7 +2028,7 @@ components:
           type: object
           additionalProperties: false
           required: [v4, v6]
-          description: 'The virtual addresses of the global name of an inbound intent, or of the host of an outbound intent. It gets others if these are in use. Addresses in 240.240.0.0/16 and 2001:2::/48, which istiod allocates from, are refused.'
+          description: 'The virtual addresses of the global name of a service, or of the host of an external service. It gets others if these are in use. Addresses in 240.240.0.0/16 and 2001:2::/48, which istiod allocates from, are refused.'
           properties:
             v4: { type: string, description: 'The virtual IPv4 address.' }
             v6: { type: string, description: 'The virtual IPv6 address.' }
@@ -2538,7 +2538,7 @@ components:
             required: [intent, host, clusters, text]
             additionalProperties: false
             properties:
-              intent: { type: string, description: 'The path of the inbound intent.' }
+              intent: { type: string, description: 'The path of the service.' }
               host: { type: string }
               clusters: { $ref: '#/components/schemas/Strings', description: 'The clusters of the service.' }
               text: { type: string, description: 'The same in one sentence, with the reason.' }
@@ -2777,7 +2777,7 @@ components:
         client: { type: string, description: 'The app, as PROJECT/GROUP/APP.' }
         identity: { type: string, description: 'Its namespace and service account, or * for an account that no intent states.' }
         cluster: { type: string, description: 'The cluster of the client.' }
-        service: { type: string, description: 'The path of the inbound or outbound intent. An undeclared host has none.' }
+        service: { type: string, description: 'The path of the service or external service. An undeclared host has none.' }
         host: { type: string, description: 'The global name of the service, or the host outside the mesh.' }
         port: { type: integer, description: 'The called port.' }
         protocol: { type: string, description: 'The protocol of the port.' }
@@ -2833,7 +2833,7 @@ components:
       required: [service, host, callers]
       additionalProperties: false
       properties:
-        service: { type: string, description: 'The path of the inbound or outbound intent.' }
+        service: { type: string, description: 'The path of the service or external service.' }
         host: { type: string, description: 'The global name of the service, or the host outside the mesh.' }
         clusterGroups: { $ref: '#/components/schemas/ClusterGroups' }
         callers:
@@ -3293,7 +3293,7 @@ components:
         sameService:
           type: array
           items: { type: string }
-          description: 'The paths of the other inbound intents that describe the same service. Objects that the service has only once are generated from all of them.'
+          description: 'The paths of the other services that describe the same Kubernetes Service. Objects that the service has only once are generated from all of them.'
         clusters:
           type: array
           items:

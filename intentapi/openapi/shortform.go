@@ -156,7 +156,7 @@ func shorten(s *Schema) *Schema {
 	return &out
 }
 
-// restWords translates descriptions. The short form has no aliases, no HTTP statuses, and other names for some kinds.
+// restWords translates descriptions. The short form has no aliases and no HTTP statuses.
 var restWords = []struct {
 	pattern     *regexp.Regexp
 	replacement string
@@ -164,8 +164,5 @@ var restWords = []struct {
 	{regexp.MustCompile("^(Accepted aliases|`application` and|EMCO's clients also send)(.|\n)*?(\n\n|$)"), ""},
 	{regexp.MustCompile(`\s+\(4\d\d\)|\s+with 409`), ""},
 	{regexp.MustCompile(`is a 409`), "is refused"},
-	{regexp.MustCompile(`\b([aA])n\s+inbound\s+intent`), "$1 service"},
-	{regexp.MustCompile(`inbound\s+(intent|service)`), "service"},
-	{regexp.MustCompile(`outbound\s+intent`), "external service"},
 	{regexp.MustCompile(`See InboundSpec`), "See the description of spec"},
 }

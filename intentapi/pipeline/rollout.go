@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/clusters/rollout"
@@ -181,7 +182,7 @@ func (w *write) diffInWaves() (*diff.Diff, []intent.Op, error) {
 
 // nameObjects names the first of some objects, and counts the others.
 func nameObjects(paths []intent.Path) string {
-	name := fmt.Sprintf("the %s %s", paths[0].Kind().Noun(), paths[0])
+	name := "the " + document.Name(paths[0])
 	if len(paths) > 1 {
 		name += fmt.Sprintf(" and %d more", len(paths)-1)
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/internal/rules"
@@ -89,7 +90,7 @@ func warnOfGrants(_ context.Context, w *write) ([]string, error) {
 func warnOfUnencryptedKeys(_ context.Context, w *write) (out []string, _ error) {
 	for _, op := range w.command.Ops {
 		if w.WarnUnencryptedKeys && codec.HasPrivateKey(op.Object) {
-			out = append(out, string(op.Path)+": its private key is not encrypted in the store's files and backups: start the nodes with --encryption-key-file")
+			out = append(out, document.Name(op.Path)+": its private key is not encrypted in the store's files and backups: start the nodes with --encryption-key-file")
 		}
 	}
 	return out, nil

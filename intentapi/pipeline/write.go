@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"regexp"
 	"slices"
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/rules"
@@ -162,28 +162,27 @@ func (w *write) result(applied state.Result) *Result {
 	return r
 }
 
-// projectRE matches the beginning of the path of an object in a project.
-var projectRE = regexp.MustCompile(`/v2/projects/[^/\s]+/`)
-
 // hideOtherProjects replaces the sentences of a conflict that name an object which the caller may not read.
 func (w *write) hideOtherProjects(err error) error {
 	rejection, ok := errors.AsType[*intent.Error](err)
 	if !ok || rejection.Kind != intent.Conflict {
 		return err
 	}
-	hide := func(text *string, replacement string) {
-		for _, project := range projectRE.FindAllString(*text, -1) {
-			if !w.caller.HasRole(w.state, intent.RequireRole([]intent.Role{intent.Viewer, intent.Editor, intent.Admin}, intent.Path(project))) {
-				*text = replacement
-			}
+	isUnreadable := func(m field.Mention) bool {
+		required := intent.RequireRole([]intent.Role{intent.Viewer, intent.Editor, intent.Admin}, intent.Path(m.Path))
+		return required.Project != "" && !w.caller.HasRole(w.state, required)
+	}
+
+	hidden := *rejection
+	if slices.ContainsFunc(rejection.Mentions, isUnreadable) {
+		hidden.Detail, hidden.Mentions = "it conflicts with an intent that you may not read: change it, or ask an admin", nil
+	}
+	hidden.Violations = slices.Clone(rejection.Violations)
+	for i, v := range hidden.Violations {
+		if slices.ContainsFunc(v.Mentions, isUnreadable) {
+			hidden.Violations[i] = field.Violation{Field: v.Field, Message: "is claimed by an intent that you may not read: choose another, or ask an admin"}
 		}
 	}
-	hidden := *rejection
-	hidden.Violations = slices.Clone(rejection.Violations)
-	hide(&hidden.Detail, "it conflicts with an intent that you may not read: change it, or ask an admin")
-	for i := range hidden.Violations {
-		hide(&hidden.Violations[i].Message, "is claimed by an intent that you may not read: choose another, or ask an admin")
-	}
-	hidden.Violations = slices.Compact(hidden.Violations)
+	hidden.Violations = slices.CompactFunc(hidden.Violations, func(a, b field.Violation) bool { return a.Field == b.Field && a.Message == b.Message })
 	return &hidden
 }

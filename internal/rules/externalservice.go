@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/internal/state"
@@ -27,11 +28,11 @@ func (tx *txn) checkExternalService(o *intent.Object) error {
 	at := v.In("spec").In("externalServiceName")
 	host := spec.ExternalServiceName
 	for other := range tx.next.ServicesOwningHost(host) {
-		at.Add("host %q is the global name of %s: call that as its client", host, other)
+		at.Add("host %q is the global name of %s: call that as its client", host, document.Mention(other))
 	}
 	if service := state.ServiceOfHost(host); service != "" {
 		for other := range tx.next.Lookup(state.ByService, service) {
-			at.Add("host %q is the Kubernetes name of the service of %s: call that as its client", host, other)
+			at.Add("host %q is the Kubernetes name of %s: call that as its client", host, document.Mention(other))
 		}
 	}
 	tx.checkAddresses(spec.Endpoints, v.In("spec").In("endpoints"))

@@ -3,6 +3,7 @@ package rules
 import (
 	"slices"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 )
@@ -20,7 +21,7 @@ func (tx *txn) checkUsers(o *intent.Object, spec *intent.AccessPointSpec) error 
 	var v field.Violations
 	for i, u := range spec.Users {
 		if !acceptsIssuer(service.ServiceSpec(), u.Issuer) {
-			v.In("spec").In("users").At(i).In("issuer").Add("%q is not an issuer in the jwt of %s: add it there first", field.Clip(u.Issuer), service.Path)
+			v.In("spec").In("users").At(i).In("issuer").Add("%q is not an issuer in the jwt of %s: add it there first", field.Clip(u.Issuer), document.Mention(service.Path))
 		}
 	}
 	return conflictError(&v, "the service does not accept these users' tokens")
@@ -33,7 +34,7 @@ func (tx *txn) checkIssuers(o *intent.Object, spec *intent.ServiceSpec) error {
 	for ap := range tx.next.List(intent.KindAccessPoint, o.Path) {
 		for _, u := range ap.AccessPointSpec().Users {
 			if !acceptsIssuer(spec, u.Issuer) {
-				v.In("spec").In("jwt").Add("access point %s names users of issuer %q: keep the issuer, or take them out there first", ap.Path, field.Clip(u.Issuer))
+				v.In("spec").In("jwt").Add("%s names users of issuer %q: keep the issuer, or take them out there first", document.Mention(ap.Path), field.Clip(u.Issuer))
 			}
 		}
 	}

@@ -3,6 +3,7 @@ package rules
 import (
 	"net/netip"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/internal/state"
@@ -17,13 +18,13 @@ func (tx *txn) checkResource(o *intent.Object) error {
 	tx.checkAddresses(state.EntryAddresses(&spec.Resource), v.In("spec").In("resource").In("spec").In("addresses"))
 	for i, h := range state.EntryHosts(&spec.Resource) {
 		for other := range tx.next.ServicesOwningHost(h) {
-			v.In("spec").In("resource").In("spec").In("hosts").At(i).Add("host %q is claimed by %s", h, other)
+			v.In("spec").In("resource").In("spec").In("hosts").At(i).Add("host %q is claimed by %s", h, document.Mention(other))
 		}
 	}
 	for _, h := range state.RuleHosts(&spec.Resource) {
 		for other := range tx.next.Lookup(state.ByHost, h) {
 			v.In("spec").In("resource").In("spec").In("host").Add("%q is the global name of %s, and istiod would follow the older of two DestinationRules: "+
-				"set trafficPolicy in that intent, or give this rule a workloadSelector", h, other)
+				"set trafficPolicy in that intent, or give this rule a workloadSelector", h, document.Mention(other))
 		}
 	}
 	return tx.checkConflicts(o, &v)

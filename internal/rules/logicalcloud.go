@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/internal/state"
@@ -31,7 +32,7 @@ func (tx *txn) checkLogicalCloud(group *intent.Object, v *field.Violations) {
 		return
 	}
 	if namespace := cloud.LogicalCloudSpec().Namespace; namespace != group.GroupSpec().Namespace {
-		v.In("spec").In("namespace").Add("the group's logical cloud, %s, has the namespace %s: give the same, or leave it out", cloud.Path, namespace)
+		v.In("spec").In("namespace").Add("the group's %s has the namespace %s: give the same, or leave it out", document.Mention(cloud.Path), namespace)
 	}
 }
 
@@ -40,7 +41,7 @@ func (tx *txn) checkGroupsOfCloud(cloud *intent.Object, spec *intent.LogicalClou
 	var v field.Violations
 	for group := range tx.next.Lookup(state.ByLogicalCloud, string(cloud.Path)) {
 		if namespace := tx.next.Namespace(group); namespace != spec.Namespace {
-			v.In("spec").In("namespace").Add("the group %s names this logical cloud, and has the namespace %s", group, namespace)
+			v.In("spec").In("namespace").Add("the %s names this logical cloud, and has the namespace %s", document.Mention(group), namespace)
 		}
 	}
 	return conflictError(&v, "a group of the logical cloud has another namespace")

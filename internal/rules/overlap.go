@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/internal/state"
@@ -134,10 +135,10 @@ func (tx *txn) amendRollout(c Command, o Overlap) error {
 	first := c.Ops[taken[0]].Path
 	rest, err := resolveRollout(tx.Snapshot(), p, rest)
 	if err == nil && len(rest.Resolved.Ops) > 0 && !slices.ContainsFunc(o.Overriding, func(i int) bool { return rest.Writes(c.Ops[i].Path) }) {
-		reason := fmt.Sprintf("a later write takes the %s %s out of it", first.Kind().Noun(), first)
+		reason := fmt.Sprintf("a later write takes the %s out of it", document.Mention(first))
 		return tx.moveRollout(p, rest, waves.Event{Action: waves.Amend, By: c.By, Reason: reason})
 	}
-	return tx.supersede(p, r, c, fmt.Errorf("both write the %s %s", first.Kind().Noun(), first))
+	return tx.supersede(p, r, c, fmt.Errorf("both write the %s", document.Mention(first)))
 }
 
 // opsAfterDeletions returns the operations of a rollout without some objects that they create. s has
@@ -178,6 +179,9 @@ func (tx *txn) amendRollouts(c Command, overlaps []Overlap) error {
 		// The content would be lost, or all clusters would have to get it at once.
 		progress := tx.next.Get(o.Rollout.Path).RolloutSpec().Progress
 		if progress.Phase.IsFinal() && slices.ContainsFunc(o.Repeated, func(i int) bool { return !hasContent(tx.Snapshot(), c.Ops[i]) }) {
+			if c.Confined { // the reason may name objects of another project
+				return intent.Errorf(intent.Conflict, "the write repeats a part of rollout %s, and would end it: abort the rollout first", o.Rollout.Path.Name())
+			}
 			return intent.Errorf(intent.Conflict, "the write repeats a part of rollout %s, and would end it (%s): abort the rollout first", o.Rollout.Path.Name(), progress.Reason)
 		}
 	}

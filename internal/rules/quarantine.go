@@ -3,6 +3,7 @@ package rules
 import (
 	"time"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 )
 
@@ -19,7 +20,7 @@ func (tx *txn) changeQuarantine(q *QuarantineChange) error {
 	}
 	old := tx.base.Get(q.Cluster)
 	if old == nil {
-		return intent.Errorf(intent.NotFound, "the cluster %s does not exist", q.Cluster)
+		return intent.Errorf(intent.NotFound, "the %s does not exist", document.Mention(q.Cluster))
 	}
 	if old.IsQuarantined() != q.IsRelease {
 		return nil

@@ -10,6 +10,7 @@ import (
 	"sort"
 	"time"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/intent/waves"
@@ -201,7 +202,7 @@ func (tx *txn) controlRollout(c Command) error {
 	control := cmp.Or(c.Control, &RolloutControl{})
 	o := tx.base.Get(control.Rollout)
 	if o == nil || o.Kind() != intent.KindRollout {
-		return intent.Errorf(intent.NotFound, "the rollout %s does not exist", field.Clip(string(control.Rollout)))
+		return intent.Errorf(intent.NotFound, "the rollout %s does not exist", field.Clip(control.Rollout.Name()))
 	}
 	if err := checkConditions(intent.Op{IfMatch: control.IfMatch}, o); err != nil {
 		return err
@@ -289,7 +290,7 @@ func (tx *txn) carryRollout(c Command, o *intent.Object, changed []intent.Path) 
 	old := o.RolloutSpec()
 	isNew := tx.base.Get(o.Path) == nil
 	if i := slices.IndexFunc(changed, old.Writes); i >= 0 && c.Kind == Transact && !isNew { // as a side effect of an operation
-		return fmt.Errorf("both write the %s %s", changed[i].Kind().Noun(), changed[i])
+		return fmt.Errorf("both write the %s", document.Mention(changed[i]))
 	}
 	st := tx.Snapshot()
 	r, err := resolveRollout(st, o.Path, *old)
@@ -330,6 +331,6 @@ func (tx *txn) supersede(p intent.Path, r intent.RolloutSpec, c Command, contrad
 	if _, isInvalid := errors.AsType[*intent.Error](contradiction); isInvalid && r.Confined { // it may name objects of another project
 		contradiction = errors.New("its change is no longer valid, and a dry run shows why")
 	}
-	reason := "a later write contradicts it: " + contradiction.Error()
+	reason := "a later write contradicts it: " + document.DescribeError(contradiction)
 	return tx.moveRollout(p, r, waves.Event{Action: waves.Supersede, By: c.By, Reason: reason})
 }

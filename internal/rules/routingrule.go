@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/intent/routing"
@@ -24,7 +25,7 @@ func (tx *txn) checkRule(o *intent.Object) error {
 	for i, m := range spec.Match {
 		for j, name := range m.Clients {
 			if tx.next.Get(intent.Path(string(o.Path.Service())+"/clients/"+name)) == nil {
-				at.In("match").At(i).In("clients").At(j).Add("client %s does not exist below %s: create it first", name, o.Path.Service())
+				at.In("match").At(i).In("clients").At(j).Add("client %s does not exist below %s: create it first", name, document.Mention(o.Path.Service()))
 			}
 		}
 	}
@@ -46,11 +47,11 @@ func (tx *txn) checkRule(o *intent.Object) error {
 func (tx *txn) checkMirror(v *field.Violations, other intent.Path) {
 	switch in := tx.next.Get(other); {
 	case in == nil:
-		v.Add("the inbound intent %s does not exist: create it first", other)
+		v.Add("the %s does not exist: create it first", document.Mention(other))
 	case !in.ServiceSpec().IsHTTP():
-		v.Add("%s has no HTTP port, and only HTTP calls are mirrored", other)
+		v.Add("%s has no HTTP port, and only HTTP calls are mirrored", document.Mention(other))
 	case !in.ServiceSpec().IsInMesh():
-		v.Add("%s has no mesh (serviceMesh none), so no proxy leads calls to it", other)
+		v.Add("%s has no mesh (serviceMesh none), so no proxy leads calls to it", document.Mention(other))
 	}
 }
 
@@ -75,7 +76,7 @@ func (tx *txn) checkRuleProtocol(o *intent.Object) error {
 			}
 		}
 	}
-	return intent.ErrorOf(intent.Invalid, &v, "the routing rule does not suit its service")
+	return intent.ErrorOf(intent.Invalid, &v, "the route does not suit its service")
 }
 
 // checkOverlap refuses two rules of one service that match the same calls with
@@ -92,8 +93,8 @@ func (tx *txn) checkOverlap(o *intent.Object) error {
 		if len(spec.Match) == 0 {
 			at = v.In("spec").In("priority")
 		}
-		at.Add("%s matches the same calls with the same priority, %d: give them different priorities, or make one rule of both", other.Path, spec.Priority)
-		return conflictError(&v, "it conflicts with another routing rule")
+		at.Add("%s matches the same calls with the same priority, %d: give them different priorities, or make one rule of both", document.Mention(other.Path), spec.Priority)
+		return conflictError(&v, "it conflicts with another route")
 	}
 	return nil
 }
@@ -135,21 +136,21 @@ func (tx *txn) checkRoutingRules(in *intent.Object) error {
 	hasMoved := was != nil && !intent.IsSameService(was, in) // so its rules are new to its service
 	for rule := range tx.next.RoutingRules(in.Path) {
 		if err := tx.checkRuleProtocol(rule); err != nil {
-			return intent.Errorf(intent.Invalid, "the routing rule %s would not be legal any more: %s", rule.Path, err.Error())
+			return intent.Errorf(intent.Invalid, "the %s would not be legal any more: %s", document.Mention(rule.Path), err)
 		}
 		if !hasMoved {
 			continue
 		}
 		if err := tx.checkOverlap(rule); err != nil {
-			return intent.Errorf(intent.Conflict, "the routing rule %s can't move with it: %s", rule.Path, err.Error())
+			return intent.Errorf(intent.Conflict, "the %s can't move with it: %s", document.Mention(rule.Path), err)
 		}
 	}
 	for rule := range tx.next.MirroredBy(in.Path) {
 		if !in.ServiceSpec().IsHTTP() {
-			return intent.Errorf(intent.Conflict, "the routing rule %s mirrors calls to it, so it needs an HTTP port", rule)
+			return intent.Errorf(intent.Conflict, "the %s mirrors calls to it, so it needs an HTTP port", document.Mention(rule))
 		}
 		if !in.ServiceSpec().IsInMesh() {
-			return intent.Errorf(intent.Conflict, "the routing rule %s mirrors calls to it, so it needs serviceMesh istio", rule)
+			return intent.Errorf(intent.Conflict, "the %s mirrors calls to it, so it needs serviceMesh istio", document.Mention(rule))
 		}
 	}
 	return nil
@@ -161,13 +162,13 @@ func (tx *txn) checkRouteReferences(gone intent.Path) error {
 	switch gone.Kind() {
 	case intent.KindService:
 		for rule := range tx.next.MirroredBy(gone) {
-			return intent.Errorf(intent.Conflict, "the routing rule %s mirrors calls to this inbound intent: take it out there first", rule)
+			return intent.Errorf(intent.Conflict, "the %s mirrors calls to this service: take it out there first", document.Mention(rule))
 		}
 	case intent.KindClient:
 		for rule := range tx.next.RoutingRules(gone.Service()) {
 			for _, m := range rule.RoutingRuleSpec().Match {
 				if slices.Contains(m.Clients, gone.Name()) {
-					return intent.Errorf(intent.Conflict, "the routing rule %s matches calls of this client: take it out there first", rule.Path)
+					return intent.Errorf(intent.Conflict, "the %s matches calls of this client: take it out there first", document.Mention(rule.Path))
 				}
 			}
 		}

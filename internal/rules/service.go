@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"strings"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/internal/state"
@@ -24,7 +25,7 @@ func defaultAuthorization(o *intent.Object) {
 func (tx *txn) checkAgreement(in *intent.Object, v *field.Violations) {
 	for _, other := range tx.next.IntentsOfService(in) {
 		if other.Path != in.Path {
-			intent.CheckAgreement(in, other, tx.next.Host, v)
+			intent.CheckAgreement(in, other, document.Mention(other.Path), tx.next.Host, v)
 		}
 	}
 }
@@ -48,26 +49,26 @@ func (tx *txn) checkService(in *intent.Object) error {
 	}
 	for other := range tx.next.ServicesOwningHost(host) {
 		if !tx.mayShareHost(in, tx.next.Get(other)) {
-			at.Add("host %q is claimed by %s: choose another globalName, or add the port to that intent's ports", host, other)
+			at.Add("host %q is claimed by %s: choose another globalName, or add the port to that intent's ports", host, document.Mention(other))
 		}
 	}
 	for other := range tx.next.Lookup(state.ByEntryHost, host) {
-		at.Add("host %q is claimed by the ServiceEntry in %s", host, other)
+		at.Add("host %q is claimed by the ServiceEntry in %s", host, document.Mention(other))
 	}
 	for other := range tx.next.Lookup(state.ByRuleHost, host) {
-		at.Add("host %q has the DestinationRule in %s, and istiod would follow the older of two: move its settings to trafficPolicy, and delete it", host, other)
+		at.Add("host %q has the DestinationRule in %s, and istiod would follow the older of two: move its settings to trafficPolicy, and delete it", host, document.Mention(other))
 	}
 	for other := range tx.next.Lookup(state.ByExternalServiceHost, host) {
-		at.Add("host %q is declared as an external service by %s", host, other)
+		at.Add("host %q is declared as an external service by %s", host, document.Mention(other))
 	}
 	if spec.PerClusterNames {
 		for other := range tx.next.Lookup(state.ByInstanceHost, host) {
-			v.In("spec").In("perClusterNames").Add("%s has a host of the form {cluster}.{provider}.%s: choose another globalName", other, host)
+			v.In("spec").In("perClusterNames").Add("%s has a host of the form {cluster}.{provider}.%s: choose another globalName", document.Mention(other), host)
 		}
 	}
 	service := tx.next.Namespace(in.Path) + "/" + spec.ServiceName
 	for other := range tx.next.Lookup(state.ByExternalServiceName, service) {
-		v.In("spec").In("serviceName").Add("service %s is declared as an external service by %s", service, other)
+		v.In("spec").In("serviceName").Add("service %s is declared as an external service by %s", service, document.Mention(other))
 	}
 	tx.checkAgreement(in, v.In("spec"))
 	tx.checkKubernetesName(in, v.In("spec"))
@@ -133,13 +134,13 @@ func (tx *txn) checkKubernetesName(in *intent.Object, v *field.Violations) {
 			v.In("globalName").Add("%q is the Kubernetes name of service %s: choose another globalName", spec.GlobalName, named)
 		} else if !own {
 			for other := range tx.next.Lookup(state.ByService, named) {
-				v.In("globalName").Add("%q is a Kubernetes name of the service of %s: choose another globalName", spec.GlobalName, other)
+				v.In("globalName").Add("%q is a Kubernetes name of %s: choose another globalName", spec.GlobalName, document.Mention(other))
 			}
 		}
 	}
 	for other := range tx.next.Lookup(state.ByHost, spec.ServiceName+"."+namespace) {
 		if !tx.mayShareHost(in, tx.next.Get(other)) {
-			v.In("serviceName").Add("%s.%s, a Kubernetes name of the service, is the global name of %s", spec.ServiceName, namespace, other)
+			v.In("serviceName").Add("%s.%s, a Kubernetes name of the service, is the global name of %s", spec.ServiceName, namespace, document.Mention(other))
 		}
 	}
 }
@@ -150,7 +151,7 @@ func (tx *txn) checkScope(in *intent.Object) error {
 		return nil
 	}
 	if rule := tx.next.RuleSplittingByCluster(in); rule != "" {
-		return intent.Errorf(intent.Conflict, "the routing rule %s splits calls by cluster, and with scope cluster no call leaves its own: take the clusters out of the split, or widen the scope", rule)
+		return intent.Errorf(intent.Conflict, "the %s splits calls by cluster, and with scope cluster no call leaves its own: take the clusters out of the split, or widen the scope", document.Mention(rule))
 	}
 	return nil
 }

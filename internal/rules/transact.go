@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/internal/state"
@@ -133,14 +134,14 @@ func checkConditions(op intent.Op, old *intent.Object) error {
 func (tx *txn) checkParent(p intent.Path) error {
 	if parent := p.Parent(); parent != "" && tx.next.Get(parent) == nil {
 		if o := rolloutThatCreates(tx.base, parent); o != nil {
-			return intent.Errorf(intent.Conflict, "its parent, the %s %s, exists only in rollout %s: wait for it to end, or abort it", parent.Kind().Noun(), parent, o.Path.Name())
+			return intent.Errorf(intent.Conflict, "its parent, the %s, exists only in rollout %s: wait for it to end, or abort it", document.Mention(parent), o.Path.Name())
 		}
 	}
 	if group := p.Parent().Group(); group != "" && tx.next.Get(group) == nil {
-		return intent.Errorf(intent.NotFound, "the deployment intent group %s does not exist: create it first", group)
+		return intent.Errorf(intent.NotFound, "the %s does not exist: create it first", document.Mention(group))
 	}
 	if parent := p.Parent(); parent != "" && tx.next.Get(parent) == nil {
-		return intent.Errorf(intent.Conflict, "its parent, the %s %s, does not exist: create it first", parent.Kind().Noun(), parent)
+		return intent.Errorf(intent.Conflict, "its parent, the %s, does not exist: create it first", document.Mention(parent))
 	}
 	return nil
 }
@@ -196,7 +197,7 @@ func (tx *txn) delete(op intent.Op, old *intent.Object) error {
 	var below []*intent.Object
 	for o := range tx.next.Children(op.Path) {
 		if !op.Cascade && o.Kind() != intent.KindGeneratorResult {
-			return intent.Errorf(intent.Conflict, "it still has children, %s for one: delete them first, or all at once with --cascade or ?cascade=true", o.Path)
+			return intent.Errorf(intent.Conflict, "it still has children, %s for one: delete them first, or all at once with --cascade or ?cascade=true", document.Mention(o.Path))
 		}
 		below = append(below, o)
 	}

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/internal/state"
@@ -63,8 +64,7 @@ func (a affectedObjects) add(p, cause intent.Path) {
 func (a affectedObjects) attribute(err error, ops []intent.Op, p intent.Path) error {
 	cause := a[p]
 	if e, ok := err.(*intent.Error); ok && cause != p {
-		e.Path = p
-		err = intent.Errorf(e.Kind, "with this change, %s", e.Error())
+		err = intent.Errorf(e.Kind, "with this change, %s: %s", document.Mention(p), e)
 	}
 	return withOp(err, lastOpOn(ops, cause), cause)
 }
@@ -107,7 +107,7 @@ func (tx *txn) validateChange(c state.Change, services, resources affectedObject
 	case *intent.ClientSpec:
 		if spec.Group != nil && spec.Group.Path().Project() == c.Path.Project() && tx.next.Get(spec.Group.Path()) == nil {
 			var v field.Violations
-			v.In("spec").In("group").Add("%s does not exist", spec.Group.Path())
+			v.In("spec").In("group").Add("%s does not exist", document.Mention(spec.Group.Path()))
 			return conflictError(&v, "the client's group does not exist: create it first")
 		}
 		services.add(c.Path.Service(), c.Path)
@@ -122,7 +122,7 @@ func (tx *txn) validateChange(c state.Change, services, resources affectedObject
 		resources.add(c.Path, c.Path)
 	case *intent.GeneratorResultSpec:
 		if cluster := c.Path.ResultCluster(); tx.next.Get(cluster) == nil {
-			return intent.Errorf(intent.Conflict, "the cluster %s does not exist", cluster)
+			return intent.Errorf(intent.Conflict, "the %s does not exist", document.Mention(cluster))
 		}
 	}
 	return nil
@@ -188,7 +188,7 @@ func (tx *txn) checkUnreferenced(c state.Change) error {
 	}
 	for p := range tx.next.Lookup(class, string(c.Path)) {
 		if class != state.ByClientGroup || p.Project() == c.Path.Project() {
-			return intent.Errorf(intent.Conflict, "the %s %s %s", p.Kind().Noun(), p, reason)
+			return intent.Errorf(intent.Conflict, "the %s %s", document.Mention(p), reason)
 		}
 	}
 	return nil

@@ -110,7 +110,7 @@ func (tx *txn) chooseVIP(host string) (intent.VIP, error) {
 			return vip, nil
 		}
 	}
-	return intent.VIP{}, intent.Errorf(intent.Conflict, "no virtual address is left in %s: delete inbound or outbound intents, or give the store a larger range", tx.next.Settings().VIPv4)
+	return intent.VIP{}, intent.Errorf(intent.Conflict, "no virtual address is left in %s: delete services or external services, or give the store a larger range", tx.next.Settings().VIPv4)
 }
 
 // reservedVIP returns the addresses that a host has on the clusters of a rollout.

@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 )
@@ -131,7 +132,7 @@ func (f *conflictFinder) findTenantWildcards() {
 			return
 		}
 		f.compare(ExposurePart, other, func(v *field.Violations, cluster string) {
-			v.In("externalName").Add("%q overlaps %q of %s on cluster %s, which is in another project: choose another externalName", host, f.state.ExternalHost(other), other.Path, cluster)
+			v.In("externalName").Add("%q overlaps %q of %s on cluster %s, which is in another project: choose another externalName", host, f.state.ExternalHost(other), document.Mention(other.Path), cluster)
 		})
 	}
 	if domain, isWildcard := strings.CutPrefix(host, "*."); isWildcard {
@@ -169,7 +170,7 @@ func (f *conflictFinder) findNestedWildcards() {
 			continue
 		}
 		f.compare(ExposurePart, other, func(v *field.Violations, cluster string) {
-			v.In("externalName").Add("%q overlaps %q of %s on cluster %s: give one of them a full host name", host, theirs, other.Path, cluster)
+			v.In("externalName").Add("%q overlaps %q of %s on cluster %s: give one of them a full host name", host, theirs, document.Mention(other.Path), cluster)
 		})
 	}
 }
@@ -187,14 +188,14 @@ func (f *conflictFinder) findSameExternalName(e *intent.Exposure) {
 		isDivided := isDivisible && spec.PathPrefix() != theirs.PathPrefix()
 		f.compare(ExposurePart, other, func(v *field.Violations, cluster string) {
 			claimed := func(port intent.IngressPort, remedy string) {
-				v.In("externalName").Add("%q at the %s port of the ingress gateways of cluster %s is claimed by %s: %s", host, port, cluster, other.Path, remedy)
+				v.In("externalName").Add("%q at the %s port of the ingress gateways of cluster %s is claimed by %s: %s", host, port, cluster, document.Mention(other.Path), remedy)
 			}
 			isHTTP := e.Port.Protocol.IsHTTP()
 			switch {
 			case isSameService && f.state.HasSameExposure(f.own, other, e):
 			case isDivided && isHTTP:
 				if certificateText(spec) != certificateText(theirs) || spec.RedirectsToHTTPS() != theirs.RedirectsToHTTPS() {
-					v.In("external").Add("%s has other paths of %q on cluster %s: give the same externalCerts and httpsRedirect", other.Path, host, cluster)
+					v.In("external").Add("%s has other paths of %q on cluster %s: give the same externalCerts and httpsRedirect", document.Mention(other.Path), host, cluster)
 				}
 			case isHTTP && isDivisible:
 				claimed(e.IngressPort, "choose another externalName or external.pathPrefix")
@@ -204,7 +205,7 @@ func (f *conflictFinder) findSameExternalName(e *intent.Exposure) {
 				claimed(intent.IngressHTTP, "choose another externalName, or leave external.httpsRedirect out")
 			case f.own.Path.Project() != other.Path.Project() && (usesPort(theirs, intent.IngressHTTP) || usesPort(theirs, intent.IngressHTTPS)):
 				// A browser tries the HTTP port of an HTTPS site first, and sends the site's cookies there.
-				v.In("externalName").Add("%q on cluster %s is claimed by %s, and a name belongs to one project at all ports: choose another externalName", host, cluster, other.Path)
+				v.In("externalName").Add("%q on cluster %s is claimed by %s, and a name belongs to one project at all ports: choose another externalName", host, cluster, document.Mention(other.Path))
 			}
 		})
 	}
@@ -230,9 +231,9 @@ func (f *conflictFinder) findSameExternalPort(e *intent.Exposure) {
 		f.compare(ExposurePart, other, func(v *field.Violations, cluster string) {
 			switch {
 			case !intent.IsSameService(f.own, other):
-				at(v).Add("port %d of the ingress gateways of cluster %s is claimed by %s, and nothing tells plain connections apart: choose another port, or give externalCerts", port, cluster, other.Path)
+				at(v).Add("port %d of the ingress gateways of cluster %s is claimed by %s, and nothing tells plain connections apart: choose another port, or give externalCerts", port, cluster, document.Mention(other.Path))
 			case !f.state.HasSameExposure(f.own, other, e):
-				at(v).Add("port %d of the same service is exposed by %s, too: give the same externalName and externalCerts there and here, because nothing tells plain connections apart", port, other.Path)
+				at(v).Add("port %d of the same service is exposed by %s, too: give the same externalName and externalCerts there and here, because nothing tells plain connections apart", port, document.Mention(other.Path))
 			}
 		})
 	}
@@ -297,7 +298,7 @@ func (f *conflictFinder) findSameZone(host string, other *intent.Object) {
 		}
 	}
 	f.compareOn(clusters, clusters, ExposurePart, other, func(v *field.Violations, cluster string) {
-		v.In("externalName").Add("%q is published by %s, on cluster %s, in the DNS zone of cluster %s: choose another externalName", host, other.Path, first.ClusterName(), cluster)
+		v.In("externalName").Add("%q is published by %s, on cluster %s, in the DNS zone of cluster %s: choose another externalName", host, document.Mention(other.Path), first.ClusterName(), cluster)
 	})
 }
 

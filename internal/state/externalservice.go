@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 )
@@ -53,7 +54,7 @@ func (f *conflictFinder) findExternalServiceConflicts() {
 	spec := f.own.ExternalServiceSpec()
 	for other := range f.state.objectsAt(f.state.Lookup(ByEntryHost, spec.ExternalServiceName)) {
 		f.compare(WholeIntent, other, func(v *field.Violations, cluster string) {
-			v.In("externalServiceName").Add("host %q on cluster %s is claimed by the ServiceEntry in %s", spec.ExternalServiceName, cluster, other.Path)
+			v.In("externalServiceName").Add("host %q on cluster %s is claimed by the ServiceEntry in %s", spec.ExternalServiceName, cluster, document.Mention(other.Path))
 		})
 	}
 	for other := range f.state.ExternalServicesWithSameHost(f.own) {
@@ -66,18 +67,18 @@ func (f *conflictFinder) findExternalServiceConflicts() {
 // the same namespace and cluster.
 func checkSharedEntry(o *intent.ExternalServiceSpec, v *field.Violations, other *intent.Object, cluster string) {
 	theirs := other.ExternalServiceSpec()
-	const together = "outbound intents of one host in one namespace share its ServiceEntry"
+	const together = "external services of one host in one namespace share its ServiceEntry"
 	if o.Port == theirs.Port {
 		checkSharedPort(o, v, other, cluster)
 	}
 	if o.Resolution != theirs.Resolution {
-		v.In("resolution").Add("%s has %s on cluster %s: %s", other.Path, theirs.Resolution, cluster, together)
+		v.In("resolution").Add("%s has %s on cluster %s: %s", document.Mention(other.Path), theirs.Resolution, cluster, together)
 	}
 	if !slices.Equal(o.Endpoints, theirs.Endpoints) {
-		v.In("endpoints").Add("%s has others on cluster %s: %s", other.Path, cluster, together)
+		v.In("endpoints").Add("%s has others on cluster %s: %s", document.Mention(other.Path), cluster, together)
 	}
 	if o.EgressGateway != theirs.EgressGateway {
-		v.In("egressGateway").Add("%s has %t on cluster %s: %s", other.Path, theirs.EgressGateway, cluster, together)
+		v.In("egressGateway").Add("%s has %t on cluster %s: %s", document.Mention(other.Path), theirs.EgressGateway, cluster, together)
 	}
 }
 
@@ -87,11 +88,11 @@ func checkSharedPort(o *intent.ExternalServiceSpec, v *field.Violations, other *
 	theirs := other.ExternalServiceSpec()
 	switch {
 	case o.Protocol != theirs.Protocol:
-		v.In("protocol").Add("%s has %s for port %d on cluster %s: a port has one protocol in a namespace", other.Path, theirs.Protocol, o.Port, cluster)
+		v.In("protocol").Add("%s has %s for port %d on cluster %s: a port has one protocol in a namespace", document.Mention(other.Path), theirs.Protocol, o.Port, cluster)
 	case o.ServerName() != theirs.ServerName():
-		v.In("tls").Add("%s has other TLS for port %d on cluster %s: in a namespace, all outbound intents of a port originate TLS with the same sni, or none does", other.Path, o.Port, cluster)
+		v.In("tls").Add("%s has other TLS for port %d on cluster %s: in a namespace, all external services of a port originate TLS with the same sni, or none does", document.Mention(other.Path), o.Port, cluster)
 	case o.AppLabel == theirs.AppLabel && !o.HasSameCredentials(theirs):
-		v.In("appLabel").Add("%s has other credentials for port %d on cluster %s: give each app a label of its own", other.Path, o.Port, cluster)
+		v.In("appLabel").Add("%s has other credentials for port %d on cluster %s: give each app a label of its own", document.Mention(other.Path), o.Port, cluster)
 	}
 }
 
@@ -105,7 +106,7 @@ func (f *conflictFinder) findSameAddresses(spec *intent.ExternalServiceSpec) {
 			}
 			f.compare(WholeIntent, other, func(v *field.Violations, cluster string) {
 				v.In("endpoints").At(i).Add("port %d of %s on cluster %s belongs to another host in %s, and %s names no host: use the same externalServiceName for both",
-					spec.Port, address, cluster, other.Path, spec.Protocol)
+					spec.Port, address, cluster, document.Mention(other.Path), spec.Protocol)
 			})
 		}
 	}

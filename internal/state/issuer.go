@@ -3,6 +3,7 @@ package state
 import (
 	"slices"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 )
@@ -21,7 +22,7 @@ func (f *conflictFinder) findOtherIssuerKeys() {
 			for i, j := range spec.JWT {
 				differs := func(t intent.JWTRule) bool { return t.Issuer == j.Issuer && !acceptsSameTokens(&t, &j) }
 				if slices.ContainsFunc(other.ServiceSpec().JWT, differs) {
-					v.In("jwt").At(i).Add("%s has the same pods on cluster %s and takes other tokens of issuer %q: give the same keys and audiences", other.Path, cluster, field.Clip(j.Issuer))
+					v.In("jwt").At(i).Add("%s has the same pods on cluster %s and takes other tokens of issuer %q: give the same keys and audiences", document.Mention(other.Path), cluster, field.Clip(j.Issuer))
 				}
 			}
 		})

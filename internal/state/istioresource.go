@@ -6,6 +6,7 @@ import (
 	"net/netip"
 	"slices"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 )
@@ -35,13 +36,13 @@ func (f *conflictFinder) findResourceConflicts() {
 	for other := range f.state.objectsAt(f.state.Lookup(ByIstioResource, f.state.istioResourceKey(f.own))) {
 		f.compare(part, other, func(v *field.Violations, cluster string) {
 			v.In("resource").In("metadata").In("name").Add("%s %s/%s on cluster %s is given by %s",
-				resource.Kind, f.state.ResourceNamespace(f.own), resource.Metadata.Name, cluster, other.Path)
+				resource.Kind, f.state.ResourceNamespace(f.own), resource.Metadata.Name, cluster, document.Mention(other.Path))
 		})
 	}
 	for i, host := range EntryHosts(resource) {
 		for other := range f.state.objectsAt(f.state.Lookup(ByExternalServiceHost, host)) {
 			f.compare(WholeIntent, other, func(v *field.Violations, _ string) {
-				v.In("resource").In("spec").In("hosts").At(i).Add("host %q is claimed by %s", host, other.Path)
+				v.In("resource").In("spec").In("hosts").At(i).Add("host %q is claimed by %s", host, document.Mention(other.Path))
 			})
 		}
 	}

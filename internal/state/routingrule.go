@@ -4,6 +4,7 @@ import (
 	"iter"
 	"slices"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 )
@@ -62,7 +63,7 @@ func (f *conflictFinder) compareRoutes(in, resource *intent.Object, host string)
 		part, other = WholeIntent, in
 	}
 	f.compareOn(clusters, f.state.placedClusters(resource), part, other, func(v *field.Violations, cluster string) {
-		v.Add("the VirtualService in %s and routing rules both route calls of %s in the same namespace on cluster %s: remove one of them", resource.Path, host, cluster)
+		v.Add("the VirtualService in %s and the service's routes both route calls of %s in the same namespace on cluster %s: remove one of them", document.Mention(resource.Path), host, cluster)
 	})
 }
 

@@ -5,6 +5,7 @@ import (
 	"iter"
 	"slices"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 )
@@ -86,7 +87,7 @@ func (f *conflictFinder) findSameServiceName() {
 		}
 		check := func(v *field.Violations, cluster string) {
 			v.In("serviceName").Add("service %s/%s on cluster %s is claimed by %s: intents that describe one service are in one group and have the same app",
-				f.state.Namespace(other.Path), other.ServiceSpec().ServiceName, cluster, other.Path)
+				f.state.Namespace(other.Path), other.ServiceSpec().ServiceName, cluster, document.Mention(other.Path))
 		}
 		if f.state.AreVersions(f.own, other) { // they may share the global name, which the clients' clusters receive too
 			f.compareOn(f.state.ServiceClusters(f.own), f.state.ServiceClusters(other), ServicePart, other, check)

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"iter"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 )
@@ -32,7 +33,7 @@ func (f *conflictFinder) findCompetingSidecarScopes() {
 		f.compare(WholeIntent, group, func(v *field.Violations, cluster string) {
 			v.In("resource").In("spec").Add(
 				"a Sidecar without workloadSelector for namespace %s on cluster %s is made by %s, which asks for sidecarScope: give this one a workloadSelector, or take sidecarScope out there",
-				namespace, cluster, group.Path)
+				namespace, cluster, document.Mention(group.Path))
 		})
 	}
 }
@@ -42,7 +43,7 @@ func (f *conflictFinder) findCompetingSidecars() {
 	for other := range f.state.CompetingSidecars(f.own) {
 		f.compare(SidecarScopePart, other, func(v *field.Violations, cluster string) {
 			if isNamespaceSidecar(&other.IstioResourceSpec().Resource) {
-				v.In("sidecarScope").Add("%s already has a Sidecar for the namespace on cluster %s", other.Path, cluster)
+				v.In("sidecarScope").Add("%s already has a Sidecar for the namespace on cluster %s", document.Mention(other.Path), cluster)
 			}
 		})
 	}

@@ -24,7 +24,7 @@ func TestCallsThatNeedSidecars(t *testing.T) {
 	const (
 		remote = "client p/ca/v1/g0/tg/in0/c on cluster edge/c1: ambient mode does not support calls between clusters, so the client and the service need sidecars: " +
 			"set dataPlane to sidecar for both apps, or place the service on the client's cluster"
-		external = "outbound intent p/ca/v1/g0/tg/bank on cluster edge/c1: ambient mode does not support tls or egressGateway for an external service, " +
+		external = "externalservice p/ca/v1/g0/tg/bank on cluster edge/c1: ambient mode does not support tls or egressGateway for an external service, " +
 			"so app client needs sidecars: set its dataPlane to sidecar, or remove these fields and let the app open TLS itself"
 	)
 	service := fleettest.ServicePath(0, 0)

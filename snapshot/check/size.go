@@ -34,7 +34,7 @@ func ValidateSize(r *resource.Config) error {
 			matches += len(route.Match)
 		}
 		if matches > maxMatches {
-			return fmt.Errorf("would generate a VirtualService with %d matches, the limit is %d: each match of a routing rule counts once for every HTTP port", matches, maxMatches)
+			return fmt.Errorf("would generate a VirtualService with %d matches, the limit is %d: each match of a route counts once for every HTTP port", matches, maxMatches)
 		}
 	}
 	return nil

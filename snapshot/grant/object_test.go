@@ -27,7 +27,7 @@ func TestObjectsInSharedNamespaces(t *testing.T) {
 		networking, security, gatewayAPI = "networking.istio.io/v1 ", "security.istio.io/v1 ", "gateway.networking.k8s.io/v1 "
 
 		deny       = "selector: {matchLabels: {istio: in}}, action: DENY, "
-		notGranted = `needs the namespace "edge": an admin must add it to spec.namespaces of /v2/projects/games`
+		notGranted = `needs the namespace "edge": an admin must add it to spec.namespaces of project games`
 	)
 	for _, test := range []struct{ kind, spec, want string }{
 		{security + "AuthorizationPolicy", deny + "rules: [{when: [{key: connection.sni, values: [a.games.example]}]}]", ""},
@@ -39,7 +39,7 @@ func TestObjectsInSharedNamespaces(t *testing.T) {
 		{security + "PeerAuthentication", "mtls: {mode: DISABLE}", notGranted},
 		{networking + "Gateway", "selector: {app: bank}, servers: [{hosts: [a.games.example]}]", notGranted},
 		{networking + "ServiceEntry", "hosts: [a.games.example], exportTo: [.], workloadSelector: {labels: {istio: in}}", notGranted},
-		{networking + "ServiceEntry", "hosts: [www.example.com], exportTo: [.]", `needs the host "www.example.com": an admin must add it to spec.hostSuffixes of /v2/projects/games`},
+		{networking + "ServiceEntry", "hosts: [www.example.com], exportTo: [.]", `needs the host "www.example.com": an admin must add it to spec.hostSuffixes of project games`},
 		{networking + "DestinationRule", "host: a.games.example, exportTo: [.], trafficPolicy: {tls: {privateKey: /etc/key}}", notGranted},
 		{networking + "EnvoyFilter", "configPatches: [{applyTo: CLUSTER, patch: {operation: REMOVE}}]", notGranted},
 		{gatewayAPI + "HTTPRoute", "parentRefs: [{name: any}]", notGranted},

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/internal/state"
@@ -45,7 +46,7 @@ func (p *project) require(isGranted bool, noun, value, list string) string {
 	if isGranted {
 		return ""
 	}
-	return fmt.Sprintf("needs the %s %q: an admin must add it to spec.%s of %s", noun, field.Clip(value), list, p.path)
+	return fmt.Sprintf("needs the %s %q: an admin must add it to spec.%s of %s", noun, field.Clip(value), list, document.Name(p.path))
 }
 
 func (p *project) hasCluster(cluster *intent.Object) bool {
@@ -62,7 +63,7 @@ func (p *project) checkSelector(labels map[string]string) string {
 	if p.clusters[intent.AllClusters] || p.ClusterSelector.Matches(labels) {
 		return ""
 	}
-	return fmt.Sprintf("could choose a cluster that is not granted: it must have all labels in spec.clusterSelector of %s, which an admin sets", p.path)
+	return fmt.Sprintf("could choose a cluster that is not granted: it must have all labels in spec.clusterSelector of %s, which an admin sets", document.Name(p.path))
 }
 
 func (p *project) checkNamespace(namespace string) string {
@@ -144,5 +145,5 @@ func (p *project) checkConsent(group intent.Path) string {
 	if other := p.state.Project(group); group.Project() == p.path || other != nil && slices.Contains(other.ClientProjects, p.path.Name()) {
 		return ""
 	}
-	return fmt.Sprintf("needs the consent to %q: an admin must add it to spec.clientProjects of %s", p.path.Name(), group.Project())
+	return fmt.Sprintf("needs the consent to %q: an admin must add it to spec.clientProjects of %s", p.path.Name(), document.Name(group.Project()))
 }

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
@@ -46,7 +47,7 @@ func (p *project) excessWarnings() (out []string) {
 			checked[path] = true
 			if err := p.checkIntent(o, p.state.Get); err != nil {
 				v := err.Violations[0]
-				out = append(out, fmt.Sprintf("%s exceeds the grants, and stays in force until it is changed or deleted: %s %s", path, v.Field, v.Message))
+				out = append(out, fmt.Sprintf("%s exceeds the grants, and stays in force until it is changed or deleted: %s %s", document.Name(path), v.Field, v.Message))
 			}
 		}
 	}
@@ -58,7 +59,7 @@ func withdrawnConsentWarnings(st *state.State, project intent.Path) (out []strin
 	for group := range st.List(intent.KindGroup, project) {
 		for client := range st.CrossGroupClients(group.Path) {
 			if client.Project() != project && (spec == nil || !slices.Contains(spec.ClientProjects, client.Project().Name())) {
-				out = append(out, fmt.Sprintf("%s names one of its groups without consent, and stays in force until it is changed or deleted", client))
+				out = append(out, fmt.Sprintf("%s names one of its groups without consent, and stays in force until it is changed or deleted", document.Name(client)))
 			}
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/internal/state"
@@ -77,7 +78,7 @@ func CheckObjects(ctx context.Context, d *diff.Diff, ops []intent.Op) error {
 func CheckMetricQuery(st *state.State, ops []intent.Op, query string) error {
 	for _, op := range ops {
 		if p := st.Project(op.Path); p == nil || !slices.Contains(p.MetricQueries, query) {
-			return intent.Errorf(intent.Forbidden, "the rollout needs the metric query %q: an admin must add it to spec.metricQueries of %s", field.Clip(query), op.Path.Project())
+			return intent.Errorf(intent.Forbidden, "the rollout needs the metric query %q: an admin must add it to spec.metricQueries of %s", field.Clip(query), document.Name(op.Path.Project()))
 		}
 	}
 	return nil
@@ -95,7 +96,7 @@ func checkEach(st *state.State, ops []intent.Op, check func(*project, intent.Op)
 			projects[path] = newProject(st, path)
 		}
 		if projects[path] == nil {
-			err := intent.Errorf(intent.Forbidden, "project %s has no grants, so its editors can only delete: an admin must create %s with its clusters and namespaces", path.Name(), path)
+			err := intent.Errorf(intent.Forbidden, "project %s has no grants, so its editors can only delete: an admin must create %s with its clusters and namespaces", path.Name(), document.Name(path))
 			err.Op, err.Path = i, op.Path
 			return err
 		}

@@ -22,7 +22,7 @@ import (
 )
 
 // advice matches the advice in a rejection.
-var advice = regexp.MustCompile(`"([^"]+)": an admin must add it to spec\.(\w+) of (\S+)$`)
+var advice = regexp.MustCompile(`"([^"]+)": an admin must add it to spec\.(\w+) of project (\S+)$`)
 
 // An admin follows the advice of rejections.
 type admin struct {
@@ -42,7 +42,7 @@ func (a *admin) follow(err error) (isFollowed bool) {
 		if m == nil {
 			continue
 		}
-		value, list, path := m[1], m[2], intent.Path(m[3])
+		value, list, path := m[1], m[2], intent.ProjectPath(m[3])
 		spec := fleettest.CopySpec(path, a.state.Project(path))
 		if list == "ingressPorts" {
 			port, _ := strconv.Atoi(value)

@@ -45,7 +45,7 @@ func waypointRouteWarnings(st *state.State, service *intent.Object) clusterWarne
 	if !st.MayUseAmbient() || len(plan.RoutingRules(st, services)) == 0 {
 		return nil
 	}
-	const message = "its waypoint gets a VirtualService with subsets, which is alpha in Istio, because an HTTPRoute can't express the routing rules: " +
+	const message = "its waypoint gets a VirtualService with subsets, which is alpha in Istio, because an HTTPRoute can't express the routes: " +
 		"do without retries, faults, CORS, rewritten prefixes and splits of TCP, and give more specific matches a higher priority"
 	return warnWhere(message, func(cluster *intent.Object) bool {
 		return st.IsAppOnCluster(service.Path.Group(), service.ServiceSpec().App, cluster) &&
@@ -68,7 +68,7 @@ func enforcementWarnings(st *state.State, service *intent.Object) clusterWarner 
 		case !spec.IsInMesh() && plane.HasZtunnel():
 			return []string{"its NetworkPolicy blocks the tunnels of ztunnel: label its pods istio.io/dataplane-mode=none, and set dataPlane sidecar for app " + spec.App}
 		case !spec.HasSidecar() && plan.NeedsL7(st, service) && plan.HasAmbientClient(st, service, cluster):
-			return []string{"routing rules and traffic policy have no effect on ambient clients, because a service with management.sidecarProxy no gets no waypoint: remove that setting"}
+			return []string{"routes and traffic policy have no effect on ambient clients, because a service with management.sidecarProxy no gets no waypoint: remove that setting"}
 		case plan.WaypointOf(st, service, cluster) == "":
 			return nil
 		case len(spec.JWT) > 0 && !intent.RestrictsCallers(service) && plane == intent.Ambient:
@@ -78,7 +78,7 @@ func enforcementWarnings(st *state.State, service *intent.Object) clusterWarner 
 		}
 		for other := range st.List(intent.KindService, group) {
 			if maySharePods(spec, other.ServiceSpec()) && plan.WaypointOf(st, other, cluster) != "" {
-				out = append(out, "pods that also have the label of inbound intent "+other.Path.Name()+" can be called by either service, and the waypoint applies only the policies of the one that is called: give both the same appLabel if there are such pods")
+				out = append(out, "pods that also have the label of service "+other.Path.Name()+" can be called by either service, and the waypoint applies only the policies of the one that is called: give both the same appLabel if there are such pods")
 			}
 		}
 		t := resource.Types[resource.AuthorizationPolicy]
@@ -134,7 +134,7 @@ func ownPolicyWarnings(st *state.State, unit *intent.Object) clusterWarner {
 				out = append(out, "at the pods of a service with a waypoint it "+seesWaypoint)
 			case !targets(spec.ServiceName):
 			case !hasWaypoint:
-				out = append(out, "nothing enforces it, because service "+spec.ServiceName+" has no waypoint: give its inbound intent an access point or a routing rule")
+				out = append(out, "nothing enforces it, because service "+spec.ServiceName+" has no waypoint: give the service routes, or a client with allow")
 			case !targets(naming.Object(st.IntentsOfService(st.Get(path))[0].Path, naming.Main)):
 				out = append(out, "it does not apply to calls by the global name of service "+spec.ServiceName+": add the ServiceEntry of that name to its targetRefs")
 			}

@@ -45,7 +45,7 @@ func missingClientWarnings(st *state.State, service *intent.Object) []plan.Probl
 		c := plan.NewClient(st, o)
 		allow, _ := c.SplitByAction()
 		if len(allow) == 0 && st.RestrictsClient(o) {
-			out = append(out, plan.Problem{Intent: o.Path, Message: "it has no ALLOW access point, so it may call nothing: declare one, or set its access to all"})
+			out = append(out, plan.Problem{Intent: o.Path, Message: "it has no ALLOW access point, so it may call nothing: list its calls in allow, or set its access to all"})
 		}
 	}
 	if isExposed := service.ServiceSpec().ExternalSupport; !isExposed && hasNoClient(st, service) && len(st.ServerClusters(service)) > 0 {

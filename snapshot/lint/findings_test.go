@@ -66,7 +66,7 @@ func TestNewFindings(t *testing.T) {
 		}},
 		{"a route for the Kubernetes name of a service", []intent.Op{putVirtualService(t, "six", kubernetes, "cart", 0, 1)}, nil},
 		{"the service is back, with a route of its own", fleettest.ServiceOps(t, 0, 0), []string{
-			"inbound intent in0 on edge/c1: " + conflict("shop/mw-p-g0-in0-alias-pyspiglt54lvtwpj,shop/six", "shop/"+kubernetes),
+			"service in0 on edge/c1: " + conflict("shop/mw-p-g0-in0-alias-pyspiglt54lvtwpj,shop/six", "shop/"+kubernetes),
 		}},
 	} {
 		got := write(t, m, nil, step.ops...)

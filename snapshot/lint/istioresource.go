@@ -107,7 +107,7 @@ func addresslessEntryWarnings(st *state.State, unit *intent.Object) clusterWarne
 	}
 	for _, port := range entry.Ports {
 		if p := intent.Protocol(strings.ToUpper(port.Protocol)); !p.IsHTTP() && !p.IsTLS() && p != "UDP" {
-			message := fmt.Sprintf("it gets the calls to port %d of every host, because istiod allocates no address for a ServiceEntry from Meshwright: give it addresses, or write an outbound intent", port.Number)
+			message := fmt.Sprintf("it gets the calls to port %d of every host, because istiod allocates no address for a ServiceEntry from Meshwright: give it addresses, or write an external service", port.Number)
 			return warnWhere(message, func(cluster *intent.Object) bool {
 				return cluster.ClusterSpec().Delivery != intent.DeliverBundle
 			})

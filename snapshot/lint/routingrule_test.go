@@ -65,7 +65,7 @@ func TestRouteWarnings(t *testing.T) {
 			}
 			var shadowed, shadows []string
 			for _, p := range routeWarnings(st, st.Get(in)) {
-				_, other, _ := strings.Cut(p.Message, "routing rule ")
+				_, other, _ := strings.Cut(p.Message, "route ")
 				if strings.HasPrefix(p.Message, "no call reaches it") {
 					shadowed = append(shadowed, p.Intent.Name()+" "+other[:1])
 				} else {

@@ -19,7 +19,7 @@ func targetPortWarnings(st *state.State, service *intent.Object) (out []plan.Pro
 		return nil
 	}
 	warnOfAssumption := func(p intent.Path, ports []string) {
-		out = append(out, plan.NewProblem(p, "calls to ports %s are refused if the Service maps them to other ports of the pods: give each its targetPort in the inbound intent", strings.Join(ports, ", ")))
+		out = append(out, plan.NewProblem(p, "calls to ports %s are refused if the Service maps them to other ports of the pods: give each its targetPort in the document", strings.Join(ports, ", ")))
 	}
 	if admitsByPort(st, service) {
 		warnOfAssumption(service.Path, unknown)
@@ -31,7 +31,7 @@ func targetPortWarnings(st *state.State, service *intent.Object) (out []plan.Pro
 		ap := o.AccessPointSpec()
 		if ap.Action == intent.Deny {
 			if ports := plan.OverdeniedPorts(spec, ap); len(ports) > 0 {
-				out = append(out, plan.NewProblem(o.Path, "it also applies to ports %s, because it is unknown to which ports of the pods the Service leads: give each port its targetPort in the inbound intent", strings.Join(ports, ", ")))
+				out = append(out, plan.NewProblem(o.Path, "it also applies to ports %s, because it is unknown to which ports of the pods the Service leads: give each port its targetPort in the document", strings.Join(ports, ", ")))
 			}
 			continue
 		}

@@ -67,13 +67,13 @@ func TestWriteWarnings(t *testing.T) {
 		want    []string
 	}{
 		"an admin": {nil, []string{
-			"inbound intent ops/watch/v1/prod/main/metrics on edge/a, edge/b: inbound intent shop/store/v1/prod/main/reviews has the same pods",
-			"inbound intent reviews on edge/a, edge/b: inbound intent ops/watch/v1/prod/main/metrics has the same pods",
-			"inbound intent reviews on edge/a, edge/b: this cluster has no region",
+			"service ops/watch/v1/prod/main/metrics on edge/a, edge/b: service shop/store/v1/prod/main/reviews has the same pods",
+			"service reviews on edge/a, edge/b: service ops/watch/v1/prod/main/metrics has the same pods",
+			"service reviews on edge/a, edge/b: this cluster has no region",
 		}},
 		"a tenant": {func(p intent.Path) bool { return strings.HasPrefix(string(p), "/v2/projects/shop/") }, []string{
-			"inbound intent reviews on edge/a, edge/b: an intent that you may not read has the same pods",
-			"inbound intent reviews on edge/a, edge/b: this cluster has no region",
+			"service reviews on edge/a, edge/b: an intent that you may not read has the same pods",
+			"service reviews on edge/a, edge/b: this cluster has no region",
 		}},
 	} {
 		w := newWriteWarnings(state.New(), []intent.Path{reviews, reviews + "/clients/web"}, test.canRead)

@@ -52,7 +52,7 @@ func planMutualTLS(p *service, out *report) *MutualTLS {
 			number, _ := strconv.Atoi(port) // written by TargetPorts
 			m.PlainPorts = append(m.PlainPorts, number)
 		} else if p.TLSMode != intent.TLSMutual && slices.Contains(p.Pods.Ports, port) {
-			out.problem(p.intent.Path, "port %s of its pods requires mutual TLS, because another inbound intent with the same pods and port does", port)
+			out.problem(p.intent.Path, "port %s of its pods requires mutual TLS, because another service with the same pods and port does", port)
 		}
 	}
 	return m

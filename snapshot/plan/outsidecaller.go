@@ -218,7 +218,7 @@ func ingressPolicies(p *service, x *Ingress, out *report) []Policy {
 		case len(limiting) > 0:
 			for _, other := range limiting {
 				if other.Path != p.intent.Path && (!intent.IsSameService(other, p.intent) || other.ServiceSpec().ExternalSupport) {
-					out.problem(p.intent.Path, "%s exposes port %s of the same pods, which can't tell the two apart: only clients with cidrs may call from outside the mesh, and those of either may call both. Limit them by access points", other.Path, port)
+					out.problem(p.intent.Path, "%s exposes port %s of the same pods, which can't tell the two apart: only clients with cidrs may call from outside the mesh, and those of either may call both. Limit their calls with allow", other.Path, port)
 				}
 			}
 		case len(users) > 0:

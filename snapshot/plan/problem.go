@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
 )
@@ -55,30 +56,17 @@ func (p Problem) For(canRead func(intent.Path) bool) Problem {
 	return p
 }
 
-// ShortName returns the name of an intent for a message about another one: its kind, then
-// its path without the part that both have in common. Examples are "access point read"
-// and "inbound intent ops/watch/v1/prod/main/metrics".
+// ShortName returns the name of an intent for a message about another one. Within a traffic group, it omits
+// the names that both have in common, as in "access point read". Otherwise it returns the [document.Name].
 func ShortName(p, about intent.Path) string {
 	name := p.Name()
-	switch p.Kind() {
-	case intent.KindCluster:
-		name = p.ClusterName()
-	case intent.KindGroup:
-		name = groupName(p)
-	}
-	for above := p.Parent(); above != "" && !about.IsWithin(above); above = above.Parent() {
-		if above.Kind() == intent.KindGroup {
-			name = groupName(above) + "/" + name
-		} else {
-			name = above.Name() + "/" + name
+	for above := p.Parent(); above != "" && above != p.Group(); above = above.Parent() {
+		if about.IsWithin(above) {
+			return p.Kind().Noun() + " " + name
 		}
+		name = above.Name() + "/" + name
 	}
-	return p.Kind().Noun() + " " + name
-}
-
-// groupName returns project/app/version/group.
-func groupName(p intent.Path) string {
-	return strings.Join([]string{p.Segment(2), p.Segment(4), p.Segment(5), p.Segment(7)}, "/")
+	return document.Name(p)
 }
 
 // SortProblems sorts problems by intent, then by message.

@@ -20,9 +20,10 @@ func TestShortNames(t *testing.T) {
 	}{
 		{client + "/access-points/read", client + "/access-points/write", "access point read"},
 		{client + "/access-points/read", shopIntents + "/inbound-intents/reviews/clients/bot", "access point web/read"},
-		{shopIntents + "/inbound-intents/ratings", client, "inbound intent ratings"},
-		{opsIntents + "/inbound-intents/metrics", client, "inbound intent ops/watch/v1/prod/main/metrics"},
-		{opsIntents.Group(), "", "deployment intent group ops/watch/v1/prod"},
+		{shopIntents + "/inbound-intents/ratings", client, "service ratings"},
+		{opsIntents + "/inbound-intents/metrics", client, "service ops/watch/v1/prod/main/metrics"},
+		{opsIntents.Group(), "", "group ops/watch/v1/prod"},
+		{client + "/access-points/read", shopIntents.Group(), "accesspoint shop/store/v1/prod/main/reviews/web/read"},
 		{client, client, "client web"},
 		{"/v2/cluster-providers/edge/clusters/a", client, "cluster edge/a"},
 	} {

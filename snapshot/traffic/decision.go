@@ -340,7 +340,7 @@ func (a *arrival) passNetworkPolicy() response.Outcome {
 	if from != a.pods.cluster && len(a.client.ClientSpec().CIDRs) == 0 {
 		return refused(response.CauseIdentity, a.client.Path, a.editFix("Give the client cidrs", a.client.Path), "the NetworkPolicy knows callers from other clusters only by their addresses")
 	}
-	return refused(response.CauseNoAccessPoint, a.client.Path, a.editFix("Change its access points", a.client.Path), "the NetworkPolicy does not admit %s to this port", a.name(a.client.Path))
+	return refused(response.CauseNoAccessPoint, a.client.Path, a.editFix("Change its allow or accessPoints", a.client.Path), "the NetworkPolicy does not admit %s to this port", a.name(a.client.Path))
 }
 
 // unevaluatedNetworkPolicies returns the raw NetworkPolicies that may apply to either end of the call.

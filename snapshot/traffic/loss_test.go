@@ -122,7 +122,7 @@ func TestLosses(t *testing.T) {
 			service(func(s *intent.ServiceSpec) {
 				s.JWT = []intent.JWTRule{{Issuer: "i", JWKSURI: "https://i.example/keys"}}
 			}), put(in, fleettest.ServiceSpec(0)),
-			[]string{shops + "the jwt of inbound intent in0 would no longer check the tokens of calls to" + pods},
+			[]string{shops + "the jwt of service in0 would no longer check the tokens of calls to" + pods},
 		},
 
 		"an unrelated app":                 {nil, group(place("server", "new")), nil},
@@ -158,7 +158,7 @@ func TestLosses(t *testing.T) {
 			s.ExternalSupport, s.ExternalName, s.JWT = true, "shop.example.com", []intent.JWTRule{{Issuer: "i", JWKSURI: "https://i.example/keys"}}
 		}), exposed, []string{
 			shops + "callers outside the mesh could call" + pods + " without a token",
-			shops + "the jwt of inbound intent in0 would no longer check the tokens of calls to" + pods,
+			shops + "the jwt of service in0 would no longer check the tokens of calls to" + pods,
 		}},
 		"an exposure": {nil, exposed, nil},
 		"the last cidrs are pruned": {

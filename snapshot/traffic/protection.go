@@ -212,7 +212,7 @@ func describePolicy(o object) string {
 	if client := clientOf(o); client != "" {
 		return "the DENY access points of client " + client.Name()
 	}
-	return "the jwt of inbound intent " + o.Origins[0].Name()
+	return "the jwt of service " + o.Origins[0].Name()
 }
 
 // clientOf returns the client that a generated AuthorizationPolicy belongs to, or "".

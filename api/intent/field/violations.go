@@ -18,6 +18,25 @@ type Violation struct {
 	Field   string `json:"field"`
 	Message string `json:"message"`
 	Position
+
+	Mentions []Mention `json:"-"` // the objects that Message names
+}
+
+// Mention is an argument of a message that names an object. Violations and errors record their
+// mentions, so that a message can be withheld from a caller who may not read those objects.
+type Mention struct{ Path, Name string }
+
+// String returns the name of the object.
+func (m Mention) String() string { return m.Name }
+
+// MentionsIn returns the mentions among the arguments of a message.
+func MentionsIn(args []any) (mentions []Mention) {
+	for _, arg := range args {
+		if m, ok := arg.(Mention); ok {
+			mentions = append(mentions, m)
+		}
+	}
+	return mentions
 }
 
 // String returns the violation as one line, such as "shop.yaml:7 (document 2): spec.port: is missing".
@@ -68,7 +87,7 @@ func (v *Violations) Add(format string, args ...any) {
 	for ; root.above != nil; root = root.above {
 		pointer = "/" + pointerEscape.Replace(root.member) + pointer
 	}
-	root.found = append(root.found, Violation{Field: pointer, Message: fmt.Sprintf(format, args...)})
+	root.found = append(root.found, Violation{Field: pointer, Message: fmt.Sprintf(format, args...), Mentions: MentionsIn(args)})
 }
 
 // Check adds a violation unless the message is empty.

@@ -34,6 +34,6 @@ func PrintLosses(w io.Writer, losses []string) {
 		fmt.Fprintln(w, "needs --confirm")
 	}
 	for _, loss := range losses {
-		fmt.Fprintf(WithNames(w), "  ! %s\n", loss)
+		fmt.Fprintf(w, "  ! %s\n", loss)
 	}
 }

@@ -18,6 +18,6 @@ func AddInputFlags(cmd *cobra.Command, in *input.Input) {
 // PrintOmissions names the files and directories that a command has not read.
 func PrintOmissions(stderr io.Writer, omissions []input.Omission) {
 	for _, o := range omissions {
-		fmt.Fprintf(WithNames(stderr), "skipped %s: %s\n", o.Path, o.Reason)
+		fmt.Fprintf(stderr, "skipped %s: %s\n", o.Path, o.Reason)
 	}
 }

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"io"
 	"slices"
 	"strings"
 
@@ -12,19 +11,6 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/documents"
 )
-
-// WithNames returns a writer for people: it writes the names of objects in the place of their REST
-// paths, which the server's messages have. A path must come in one write.
-func WithNames(w io.Writer) io.Writer { return nameWriter{w} }
-
-type nameWriter struct{ out io.Writer }
-
-func (w nameWriter) Write(text []byte) (int, error) {
-	if _, err := io.WriteString(w.out, document.ReplacePaths(string(text))); err != nil {
-		return 0, err
-	}
-	return len(text), nil
-}
 
 // AllowKind lets the arguments of a command that takes names of one kind begin with that kind, as printed names do.
 func AllowKind(cmd *cobra.Command, kind intent.Kind) *cobra.Command {

@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/meshwright/meshwright/api/document"
+	"github.com/meshwright/meshwright/api/intent"
 )
 
 // Format is the value of -o.
@@ -65,7 +66,7 @@ func AddFormatFlag(cmd *cobra.Command, f *Format, usage string, formats ...Forma
 }
 
 // PrintValue prints a value in a format. A list becomes a stream of YAML documents.
-// writeRows writes the rows of the table, with [WriteRow]. The table has names in the place of REST paths.
+// writeRows writes the rows of the table, with [WriteRow].
 func PrintValue(w io.Writer, f Format, value any, writeRows func(w io.Writer)) error {
 	switch f {
 	case FormatTable:
@@ -107,16 +108,19 @@ func printYAML(w io.Writer, value any) error {
 
 func printTable(w io.Writer, writeRows func(w io.Writer)) error {
 	table := tabwriter.NewWriter(w, 0, 0, 3, ' ', 0)
-	writeRows(WithNames(table))
+	writeRows(table)
 	return table.Flush()
 }
 
-// WriteRow writes the cells of one row. An empty cell becomes "-". Control
+// WriteRow writes the cells of one row. An empty cell becomes "-", and an [intent.Path] the name of its object. Control
 // characters become spaces: a cell may hold text that others chose, such as an
 // istiod's name, and it must not command the terminal.
 func WriteRow(w io.Writer, cells ...any) {
 	texts := make([]string, len(cells))
 	for i, c := range cells {
+		if p, ok := c.(intent.Path); ok {
+			c = document.Name(p)
+		}
 		texts[i] = strings.Map(func(r rune) rune {
 			if unicode.IsControl(r) {
 				return ' '
@@ -141,7 +145,7 @@ func FormatTime(t time.Time) string {
 // PrintWarnings prints warnings of the server.
 func PrintWarnings(stderr io.Writer, warnings []string) {
 	for _, w := range warnings {
-		fmt.Fprintln(stderr, "warning:", document.Reword(w))
+		fmt.Fprintln(stderr, "warning:", w)
 	}
 }
 

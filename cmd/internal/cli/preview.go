@@ -50,17 +50,23 @@ func PrintRunning(stderr io.Writer, p *response.Preview) {
 	}
 }
 
+// nameIntent returns a match of [intentsAnnotation] with the name of the intent as its value.
+func nameIntent(annotation string) string {
+	key, path, _ := strings.Cut(annotation, ": ")
+	return key + ": " + document.Name(intent.Path(path))
+}
+
 // PrintEffects prints the changes of calls and of the objects of each cluster.
 func PrintEffects(out io.Writer, p *response.Preview) error {
 	if len(p.Traffic)+len(p.Drains)+len(p.Notes) > 0 {
 		fmt.Fprintln(out, "calls")
 	}
-	printCallChanges(WithNames(out), p.Traffic)
+	printCallChanges(out, p.Traffic)
 	for _, note := range p.Notes {
-		fmt.Fprintf(WithNames(out), "  ! %s\n", note)
+		fmt.Fprintf(out, "  ! %s\n", note)
 	}
 	for _, d := range p.Drains {
-		fmt.Fprintf(WithNames(out), "  ! %s\n", d.Text)
+		fmt.Fprintf(out, "  ! %s\n", d.Text)
 	}
 	for _, c := range p.Clusters {
 		if slices.ContainsFunc(p.ClusterGroups, func(g response.ClusterGroup) bool { return g.Name == c.Cluster }) {
@@ -84,7 +90,7 @@ func PrintEffects(out io.Writer, p *response.Preview) error {
 			if err != nil {
 				return fmt.Errorf("read the patch of %s %s/%s: %w", o.Kind, o.Namespace, o.Name, err)
 			}
-			fmt.Fprintln(out, Indent(intentsAnnotation.ReplaceAllStringFunc(string(patch), document.ReplacePaths), "      "))
+			fmt.Fprintln(out, Indent(intentsAnnotation.ReplaceAllStringFunc(string(patch), nameIntent), "      "))
 		}
 		for _, o := range c.Removed {
 			fmt.Fprintf(out, "  - %s %s/%s\n", o.Kind, o.Namespace, o.Name)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
@@ -65,7 +66,7 @@ func ReadStatus(ctx context.Context, c *client.Client, path intent.Path) (status
 	case kind == intent.KindRollout:
 		return nil, nil, cli.Usagef("a rollout has a command of its own: meshwright rollout status %s", path.Name())
 	case !hasDeliveryStatus(kind):
-		return nil, nil, cli.Usagef("%s is delivered to no cluster, so it has no status", path)
+		return nil, nil, cli.Usagef("%s is delivered to no cluster, so it has no status", document.Name(path))
 	}
 	s, err := c.IntentStatus(ctx, path, false)
 	return s, func(w io.Writer) { writeIntentStatus(w, &s) }, err
@@ -265,7 +266,7 @@ func writeIntentStatus(w io.Writer, s *response.IntentStatus) {
 		fmt.Fprintln(w, s.Message)
 	}
 	for _, other := range s.SameService {
-		fmt.Fprintln(w, "describes the same service as", other)
+		fmt.Fprintln(w, "describes the same service as", document.Name(other))
 	}
 	writeDeliveries(w, s)
 	writeDNSNames(w, s.DNSNames)

@@ -81,7 +81,7 @@ func newWait(conn *cli.Connection) *cobra.Command {
 				err = waitUntilDeleted(ctx, c, path)
 			}
 			if errors.Is(ctx.Err(), context.DeadlineExceeded) && err != nil {
-				return fmt.Errorf("%s is not %s after %s", path, strings.ReplaceAll(condition, "-", " "), limit)
+				return fmt.Errorf("%s is not %s after %s", document.Name(path), strings.ReplaceAll(condition, "-", " "), limit)
 			}
 			if err == nil {
 				fmt.Fprintf(cmd.OutOrStdout(), "%-9s %s\n", condition, document.Name(path))
@@ -119,13 +119,13 @@ func waitForClusters(ctx context.Context, c *client.Client, path intent.Path, fo
 		case forDeletion:
 		case status.Deleted != nil:
 			printStatus(stderr, &status)
-			return fmt.Errorf("%s is deleted: wait for it with --for=deleted", path)
+			return fmt.Errorf("%s is deleted: wait for it with --for=deleted", document.Name(path))
 		case slices.ContainsFunc(status.Clusters, response.IntentDelivery.HasFailed):
 			printStatus(stderr, &status)
-			return fmt.Errorf("%s has failed on a cluster", path)
+			return fmt.Errorf("%s has failed on a cluster", document.Name(path))
 		case status.IsFinal():
 			if status.Message != "" {
-				fmt.Fprintln(cli.WithNames(stderr), status.Message)
+				fmt.Fprintln(stderr, status.Message)
 			}
 			return nil
 		}

@@ -156,7 +156,7 @@ func (e *editor) write(ctx context.Context, text string) error {
 // object, that is the change, and the next write replaces it.
 func (e *editor) explain(ctx context.Context, rejection error) (string, error) {
 	if !client.HasStatus(rejection, http.StatusPreconditionFailed) {
-		return document.Reword(rejection.Error()), nil
+		return rejection.Error(), nil
 	}
 	before := e.current
 	if err := e.read(ctx); err != nil {

@@ -67,7 +67,7 @@ func newGraph(conn *cli.Connection) *cobra.Command {
 				return err
 			}
 			if graph.Note != "" {
-				fmt.Fprintln(cli.WithNames(cmd.ErrOrStderr()), "note:", graph.Note)
+				fmt.Fprintln(cmd.ErrOrStderr(), "note:", graph.Note)
 			}
 			_, err = fmt.Fprint(cmd.OutOrStdout(), graphFormats[format](&graph))
 			return err

@@ -100,10 +100,7 @@ func summarize(v any) string {
 	if err != nil {
 		panic("encode a value that came as JSON: " + err.Error())
 	}
-	cell := string(text)
-	if !strings.HasPrefix(cell, `"/v2/`) { // without its quotation marks, a path of the user's API would be taken for an object
-		cell = strings.Trim(cell, `"`)
-	}
+	cell := strings.Trim(string(text), `"`)
 	if r := []rune(cell); len(r) > 40 {
 		return string(r[:40]) + "…"
 	}

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 )
@@ -33,7 +32,7 @@ type planSection struct {
 func printPlan(w io.Writer, p *response.Preview, failure error) error {
 	if failure != nil {
 		rejection := &planSection{title: "Error"}
-		rejection.text.WriteString(document.Reword(failure.Error()))
+		rejection.text.WriteString(failure.Error())
 		_, _ = io.WriteString(w, formatPlan("**There is no plan, because the dry run has failed.**", rejection)) // the failure matters more
 		return failure
 	}
@@ -64,7 +63,7 @@ func printPlan(w io.Writer, p *response.Preview, failure error) error {
 
 func addLines(b *strings.Builder, lines []string) {
 	for _, line := range lines {
-		b.WriteString(document.ReplacePaths(line) + "\n")
+		b.WriteString(line + "\n")
 	}
 }
 

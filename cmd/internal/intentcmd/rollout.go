@@ -97,7 +97,7 @@ func followRollout(cmd *cobra.Command, c *client.Client, name string, wait bool)
 		}
 		line := rolloutHeadline(&r)
 		if err != nil {
-			line = document.ReplacePaths(err.Error())
+			line = err.Error()
 		}
 		if line != last {
 			last = line
@@ -127,7 +127,7 @@ func newRolloutAction(conn *cli.Connection, action waves.Action, short string) *
 
 func rolloutHeadline(r *response.Rollout) string {
 	parts := slices.DeleteFunc([]string{string(r.Phase), r.Reason, r.Message}, func(s string) bool { return s == "" })
-	return "rollout " + r.Name + ": " + document.ReplacePaths(strings.Join(parts, "; "))
+	return "rollout " + r.Name + ": " + strings.Join(parts, "; ")
 }
 
 func rolloutVerb(m intent.Method) string {

@@ -8,7 +8,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/natural"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 )
@@ -69,7 +68,7 @@ func (r *validationReport) print(w io.Writer, isStrict bool) error {
 		slices.SortFunc(lines, natural.Compare)
 		lines = slices.Compact(lines)
 		for _, line := range lines {
-			fmt.Fprintf(w, "%s: %s\n", label, cleanLine(document.Reword(strings.ReplaceAll(line, "\n", " "))))
+			fmt.Fprintf(w, "%s: %s\n", label, cleanLine(strings.ReplaceAll(line, "\n", " ")))
 		}
 		return len(lines)
 	}

@@ -88,7 +88,7 @@ func newWhy(conn *cli.Connection) *cobra.Command {
 			if err := cli.PrintValue(cmd.OutOrStdout(), format, e, func(w io.Writer) { writeExplanation(w, &e) }); err != nil {
 				return err
 			}
-			if format == cli.FormatTable && e.Document != "" { // a table would take a called path such as /v2/projects/a for an object's
+			if format == cli.FormatTable && e.Document != "" {
 				fmt.Fprint(cmd.OutOrStdout(), "\nThis document would allow the call:\n---\n", e.Document)
 			}
 			return cli.VerdictError(e.Verdict)

@@ -142,11 +142,11 @@ func TestRoutesStayForOfflineCaller(t *testing.T) {
 	n.writeAcknowledgments(t.Context())
 
 	const limit = " until the change is confirmed by edge/c, at most for 72 hours"
-	waits := []string{"inbound intent catalog: gateways keep the routes to subset version-v1" + limit}
+	waits := []string{"service catalog: gateways keep the routes to subset version-v1" + limit}
 	expect("the plan", waits, split("v2", "dryRun=true"))
 	expect("the write", waits, split("v2", ""))
 	await("a", host, "sa/batch", "sa/till", "version-v1", "version-v2")
-	expect("the move", []string{"inbound intent t/catalog: gateways keep the routes to the instances on edge/a" + limit}, placeOn("b"))
+	expect("the move", []string{"service p/a/v1/g/t/catalog: gateways keep the routes to the instances on edge/a" + limit}, placeOn("b"))
 	await("a", host, "sa/batch", "sa/till", "version-v1", "version-v2")
 	istiods["a"].disconnect()
 	n.writeAcknowledgments(t.Context())

@@ -7,9 +7,9 @@ import (
 	"maps"
 	"reflect"
 	"slices"
-	"strings"
 	"time"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/state"
@@ -50,10 +50,10 @@ func samePlacements(a, b *intent.GroupSpec) bool {
 func (app *appContext) addTo(stored *intent.GroupSpec, isActive bool) error {
 	group := app.group.Path()
 	if stored == nil {
-		return intent.Errorf(intent.NotFound, "there is no %s in Meshwright: create it there, with its traffic intents, before you instantiate it", group)
+		return intent.Errorf(intent.NotFound, "there is no %s in Meshwright: create it there, with its traffic intents, before you instantiate it", document.Name(group))
 	}
 	if stored.Namespace != app.namespace {
-		return intent.Errorf(intent.Conflict, "the orchestrator installs the apps in the namespace %q, but in Meshwright %s has the namespace %q: change its spec.namespace", app.namespace, group, stored.Namespace)
+		return intent.Errorf(intent.Conflict, "the orchestrator installs the apps in the namespace %q, but in Meshwright %s has the namespace %q: change its spec.namespace", app.namespace, document.Name(group), stored.Namespace)
 	}
 
 	// The app context moves to the end, so that a rollback invalidates a concurrent decision of the reconciler to remove it.
@@ -124,7 +124,7 @@ func narrowPlacements(st *state.State, placements, needed []intent.Placement) (o
 func checkTrafficGroup(st *state.State, group intent.Path, name string) error {
 	path, _, err := intent.ParsePath(string(group) + "/traffic-group-intents/" + name)
 	if err == nil && st.Get(path) == nil {
-		return intent.Errorf(intent.NotFound, "there is no %s in Meshwright: create it there, or correct its name in the intents of the deployment intent group", path)
+		return intent.Errorf(intent.NotFound, "there is no %s in Meshwright: create it there, or correct its name in the intents of the deployment intent group", document.Name(path))
 	}
 	return err
 }
@@ -141,7 +141,7 @@ func undo(ctx context.Context, changes map[intent.Path]groupChange) error {
 	defer cancel()
 	_, err := editGroups(ctx, slices.Sorted(maps.Keys(changes)), func(_ *state.State, group intent.Path, stored *intent.GroupSpec) error {
 		if stored == nil || !samePlacements(stored, changes[group].new) {
-			return intent.Errorf(intent.Conflict, "another write has changed the placements of %s", group)
+			return intent.Errorf(intent.Conflict, "another write has changed the placements of %s", document.Name(group))
 		}
 		stored.Placements, stored.AppContexts = changes[group].old.Placements, changes[group].old.AppContexts
 		return nil
@@ -159,7 +159,7 @@ func (s *Server) describeDelivery(ctx context.Context, app *appContext, mayMigra
 		return "", err
 	}
 	if report.Deleted != nil {
-		return "", errors.New(string(path) + " has been deleted meanwhile")
+		return "", errors.New(document.Name(path) + " has been deleted meanwhile")
 	}
 	var failures []string
 	for _, c := range report.Clusters {
@@ -167,16 +167,16 @@ func (s *Server) describeDelivery(ctx context.Context, app *appContext, mayMigra
 			if mayMigrate && awaitsMigration(s.Store.State(), p.Intent.Service()) {
 				continue
 			}
-			failures = append(failures, fmt.Sprintf("cluster %s, %s: %s", c.Cluster, strings.TrimPrefix(string(p.Intent), string(path)+"/"), p.Message))
+			failures = append(failures, fmt.Sprintf("cluster %s, %s: %s", c.Cluster, document.Name(p.Intent), p.Message))
 		}
 		if c.State == response.StateRejected {
 			failures = append(failures, fmt.Sprintf("cluster %s: %s", c.Cluster, c.Message))
 		}
 	}
 	if len(failures) > 0 {
-		return "", errors.New("the configuration for " + string(path) + " can't be generated in full" + list(failures, func(s string) string { return s }))
+		return "", errors.New("the configuration for " + document.Name(path) + " can't be generated in full" + list(failures, func(s string) string { return s }))
 	}
-	text := "the configuration for " + string(path) + " is generated"
+	text := "the configuration for " + document.Name(path) + " is generated"
 	if report.Message != "" {
 		text += "; " + report.Message
 	}

@@ -358,9 +358,9 @@ func TestRejections(t *testing.T) {
 	}{
 		{"no gateway", func(g *emcotest.Group) {
 			g.Clusters = map[string][]string{"catalog": {"edge+shop-3"}, "frontend": {"edge+shop-2"}}
-		}, []string{"edge/shop-2", "inbound-intents/catalog", "edge/shop-3"}},
+		}, []string{"edge/shop-2", "service shop/store/v1/blue/web/catalog", "edge/shop-3"}},
 		{"an unknown cluster", func(g *emcotest.Group) { g.Clusters = map[string][]string{"catalog": {"edge+shop-9"}} }, []string{"edge/shop-9", "register it first"}},
-		{"an unknown traffic group", func(g *emcotest.Group) { g.Intent = "wbe" }, []string{"traffic-group-intents/wbe"}},
+		{"an unknown traffic group", func(g *emcotest.Group) { g.Intent = "wbe" }, []string{"trafficgroup shop/store/v1/blue/wbe"}},
 		{"another namespace", func(g *emcotest.Group) { g.Namespace = "default" }, []string{`"default"`, `"shop"`}},
 		{"no name", func(g *emcotest.Group) { g.Project = "../x" }, []string{"names no deployment intent group"}},
 	} {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/problem"
@@ -139,7 +140,7 @@ func (r *Request) AuthorizeOps(ops []intent.Op) error {
 		needed := r.RoleFor(op)
 		r.required = append(r.required, needed)
 		if !r.Caller.HasRole(r.State, needed) {
-			violations = append(violations, field.Violation{Field: "/operations/" + strconv.Itoa(i) + "/path", Message: r.Caller.Name + " may not " + string(op.Method) + " " + string(op.Path)})
+			violations = append(violations, field.Violation{Field: "/operations/" + strconv.Itoa(i) + "/path", Message: r.Caller.Name + " may not " + string(op.Method) + " " + document.Name(op.Path)})
 		}
 	}
 	if len(violations) > 0 {

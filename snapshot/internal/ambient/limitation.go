@@ -34,13 +34,13 @@ func Limitation(spec proto.Message) string {
 	case *networking.EnvoyFilter:
 		return "an EnvoyFilter has no effect on ambient pods: write a TrafficExtension for a waypoint, or keep the app on sidecars"
 	case *networking.Sidecar:
-		return "a Sidecar has no effect on ambient pods: limit their calls with inbound intents or a NetworkPolicy"
+		return "a Sidecar has no effect on ambient pods: limit their calls with the clients of each service, or a NetworkPolicy"
 	case *networking.VirtualService:
 		if len(spec.Gateways) == 0 || slices.Contains(spec.Gateways, "mesh") {
-			return "a VirtualService and its subsets have no effect on ambient pods unless the host has a waypoint: write routing rules, which bring one"
+			return "a VirtualService and its subsets have no effect on ambient pods unless the host has a waypoint: write routes, which bring one"
 		}
 	case *networking.DestinationRule:
-		return "a DestinationRule has no effect on ambient pods unless the host has a waypoint: use the trafficPolicy of an inbound intent, or keep the app on sidecars"
+		return "a DestinationRule has no effect on ambient pods unless the host has a waypoint: use the trafficPolicy of a service, or keep the app on sidecars"
 	case *security.AuthorizationPolicy:
 		if !IsL4(spec) {
 			return "ztunnel can't see HTTP, so on ambient pods such an ALLOW rule allows nothing, such a DENY rule denies too much or nothing, and CUSTOM and AUDIT do nothing" + remedy

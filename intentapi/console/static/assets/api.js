@@ -1,12 +1,11 @@
 // Requests to the REST API of the server that this page comes from.
 
-import { withNames } from './intents.js';
 import { signIn, token } from './signin.js';
 
 /** An error response, as problem details (RFC 9457). */
 export class Problem extends Error {
   constructor(status, body) {
-    super(withNames(body.detail ?? `the server answered ${status}`));
+    super(body.detail ?? `the server answered ${status}`);
     this.status = status;
     this.errors = body.errors ?? [];
   }

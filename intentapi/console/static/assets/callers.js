@@ -2,7 +2,6 @@
 
 import { get } from './api.js';
 import { clusterGroup, h, icon, panel, sentence, table } from './dom.js';
-import { withNames } from './intents.js';
 
 const anyClient = '*';
 const looks = { allowed: ['InSync', 'check'], refused: ['Rejected', 'cross'], unknown: ['Pending', 'question'] };
@@ -14,7 +13,7 @@ export function verdictBadge(verdict) {
 }
 
 /** Returns a message of the server as a sentence. One that begins with the name of an app keeps its case. */
-export const describe = (message) => withNames(message).replace(/^(the|an?|no|its?|by|some|only|calls|mutual|client|service|route|accesspoint) /, sentence).replace(/[^.]$/, '$&.');
+export const describe = (message) => message.replace(/^(the|an?|no|its?|by|some|only|calls|mutual|client|service|route|accesspoint) /, sentence).replace(/[^.]$/, '$&.');
 
 /** Returns the URL of the page Why for a question. */
 export const whyURL = (question) => `/ui/why?${new URLSearchParams(Object.entries(question).filter(([, value]) => value))}`;

@@ -3,7 +3,7 @@
 import { get } from './api.js';
 import { ago, clusterGroup, count, failure, fill, h, panel, sentence } from './dom.js';
 import { badge } from './fleet.js';
-import { describePath, operationPath, withNames } from './intents.js';
+import { describePath, operationPath } from './intents.js';
 
 /** Shows the status of an intent on each edge. */
 export function deliveryPanel(status) {
@@ -15,7 +15,7 @@ export function deliveryPanel(status) {
     h('ul', list.map(({ kind, namespace, name }) => h('li', `${kind} ${namespace}/${name}`))));
   return panel('Delivery', status.message && h('p', status.deleted ? `${sentence(status.message)}.` : status.message),
     h('ul.delivery', status.clusters.map(({ cluster, state, message, problems, stillInForce }) => h('li',
-      link(cluster), badge(state), (message || problems.length > 0) && h('p.faint', withNames(problems[0]?.message ?? message)), stillInForce && objects(stillInForce)))));
+      link(cluster), badge(state), (message || problems.length > 0) && h('p.faint', problems[0]?.message ?? message), stillInForce && objects(stillInForce)))));
 }
 
 /** Returns the URL of the page that follows the deletion of an intent. */
@@ -41,7 +41,7 @@ export async function render({ main, query, signal }) {
       const text = JSON.stringify({ ...status, revision: 0 });
       if (text !== shown) {
         fill(content, h('p.summary', status.deleted ? [`${status.deleted.by ?? 'Somebody'} deleted it `, ago(status.deleted.at), '.'] : 'It exists again.'),
-          status.deleted && status.warnings.map(({ message }) => h('p.notice.warned', `${sentence(withNames(message))}.`)), deliveryPanel(status));
+          status.deleted && status.warnings.map(({ message }) => h('p.notice.warned', `${sentence(message)}.`)), deliveryPanel(status));
       }
       shown = text;
       if (!status.deleted || !status.clusters.length) return;

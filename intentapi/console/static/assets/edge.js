@@ -5,7 +5,7 @@ import { clusterPath, get, request } from './api.js';
 import { ago, count, failure, fill, h, icon, panel, table } from './dom.js';
 import { badge } from './fleet.js';
 import { fleet, onFleetChange } from './fleetstate.js';
-import { intentLink, operationPath, withNames } from './intents.js';
+import { intentLink, operationPath } from './intents.js';
 import { callList, clusterPlan } from './plan.js';
 import { toYAML } from './yaml.js';
 
@@ -47,8 +47,8 @@ function findings(status, items) {
     found.push(h(`li.notice.${level === 'Error' ? 'refused' : 'warned'}`, icon({ Error: 'cross', Unknown: 'question' }[level] ?? 'warning'),
       h('div', h('strong', `${level}: ${check}`), h('p', message), fix && h('p', fix), intent !== clusterPath(status.cluster) && h('p.intents', 'Needed by the ', intentLink(intent)))));
   }
-  for (const problem of status.problems) add('refused', 'An intent could not be carried out', withNames(problem.message), [problem.intent]);
-  for (const warning of status.warnings) add('warned', 'Warning', withNames(warning.message), [warning.intent]);
+  for (const problem of status.problems) add('refused', 'An intent could not be carried out', problem.message, [problem.intent]);
+  for (const warning of status.warnings) add('warned', 'Warning', warning.message, [warning.intent]);
   return found;
 }
 

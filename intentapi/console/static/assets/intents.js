@@ -32,15 +32,6 @@ export function describePath(path) {
   return { kind, noun, name: path.split('/').at(-1), place: names.slice(0, -1).join('/'), fullName: names.join('/') };
 }
 
-// The path of a call, as in "GET /v2/items", belongs to the user's own API.
-const pathInText = /(?:\b(?:deployment intent group|(?:traffic group|inbound|outbound) intent|routing rule|access point|Istio resource|role binding|logical cloud|client|cluster|project|generator) )?(?<=^|[\s([,:=])(?<!\b(?:GET|HEAD|POST|PUT|PATCH|DELETE|OPTIONS) )(\/v2\/[\w./-]*[A-Za-z0-9])/g;
-
-/** Returns a message of the server with names in the place of its REST paths. */
-export const withNames = (message) => message.replaceAll(pathInText, (text, path) => {
-  const { kind, noun, fullName } = describePath(path);
-  return kind ? `${noun} ${fullName}` : text;
-});
-
 /** Returns the REST path of an operation on an object, such as /v2/status/services/shop/prod/catalog for "status". */
 export function operationPath(operation, path) {
   const { noun, fullName } = describePath(path);

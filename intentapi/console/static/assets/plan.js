@@ -1,7 +1,6 @@
 // The effect of a change on calls, and on the objects of each cluster.
 
 import { fill, h, icon } from './dom.js';
-import { withNames } from './intents.js';
 import { toYAML } from './yaml.js';
 
 const looks = { possible: ['InSync', 'check'], impossible: ['Rejected', 'cross'], different: ['Pending', 'dot'] };
@@ -10,7 +9,7 @@ const lookOf = (effect) => looks[effect] ?? ['Pending', 'warning'];
 /** Lists calls that are possible, impossible or different. Any other effect is shown as a warning. */
 export const callList = (calls) => calls.length > 0 && h('ul.traffic', calls.map(({ effect, text }) => h(`li.${lookOf(effect)[0]}`, icon(lookOf(effect)[1]), h('span', text))));
 
-export const warningList = (warnings) => warnings.map((warning) => h('p.notice.warned', icon('warning'), h('span', withNames(warning))));
+export const warningList = (warnings) => warnings.map((warning) => h('p.notice.warned', icon('warning'), h('span', warning)));
 
 /** Shows how the objects of one cluster change. */
 export function clusterPlan({ cluster, added, changed, removed }) {

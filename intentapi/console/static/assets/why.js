@@ -4,7 +4,7 @@ import { get } from './api.js';
 import { callersPanel, describe, readCallers, verdictBadge, whyURL } from './callers.js';
 import { count, failure, fill, h, icon, panel, sentence, table } from './dom.js';
 import { fleet } from './fleetstate.js';
-import { describePath, intentLink, withNames } from './intents.js';
+import { describePath, intentLink } from './intents.js';
 import { keepCurrent, readRows, whenChanged } from './table.js';
 
 const parameters = ['client', 'service', 'cluster', 'port', 'method', 'path'];
@@ -69,14 +69,14 @@ function describeDestination({ cluster, alike, version, failover }) {
 
 function describeConfirmation({ cluster, revision, current, message }) {
   const text = current ? 'has the current configuration' : `has confirmed revision ${revision}, and lacks later changes`;
-  return h('li', clusterLink(cluster), message ? `: ${withNames(message)}.` : ` ${text}.`);
+  return h('li', clusterLink(cluster), message ? `: ${message}.` : ` ${text}.`);
 }
 
 function verdictSection(e) {
   const call = [e.method, `${e.host}${e.port ? `:${e.port}` : ''}${e.path ?? ''}`].filter(Boolean).join(' ');
   return h('section.panel', { 'aria-labelledby': 'verdict' },
     h('h2', { id: 'verdict' }, verdictBadge(e.verdict), ` ${e.client} on ${e.cluster} calls ${call}`),
-    h('p', describe(e.message)), decider(e), e.fix && h('p', h('b', 'Fix: '), withNames(e.fix)),
+    h('p', describe(e.message)), decider(e), e.fix && h('p', h('b', 'Fix: '), e.fix),
     e.notes?.map((note) => h('p.notice.warned', icon('warning'), h('span', describe(note)))));
 }
 
