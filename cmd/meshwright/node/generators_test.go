@@ -257,7 +257,7 @@ func TestOwnershipOfGeneratedObjects(t *testing.T) {
 	const second = "/v2/generators/second"
 	startGenerator(t, 0, entries("own", "shared", "one")).register(t, n, generatorURL, 5, "")
 	istiod.waitFor("own", "one", "own", "shared")
-	waitForStatus(t, n, generatorURL, "its ServiceEntry shop/own is left out, because that belongs to Istio resource")
+	waitForStatus(t, n, generatorURL, "its ServiceEntry shop/own is left out, because that belongs to istioresource")
 
 	startGenerator(t, 0, entries("shared", "two")).register(t, n, second, 6, "")
 	istiod.waitFor("own", "one", "own", "shared", "two")
