@@ -27,7 +27,7 @@ type Backups interface {
 }
 
 // backupType is the media type of a backup.
-const backupType = "application/vnd.meshwright.backup"
+const backupType = "application/octet-stream"
 
 // getBackup streams a backup of the store at one revision.
 func getBackup(r *request) (*rest.Response, error) {

@@ -102,7 +102,7 @@ func TestGuardedWrites(t *testing.T) {
 			s.must(200, "PUT", shopPath+"?confirm=true", mistyped)
 			backup := s.raw("GET", "/v2/backup", "")
 			s.must(200, "PUT", shopPath, shopRecord(tierLabel))
-			return write{"POST", "/v2/backup?store=" + backup.header.Get("Meshwright-Store"), backup.body, "Content-Type: application/vnd.meshwright.backup"}
+			return write{"POST", "/v2/backup?store=" + backup.header.Get("Meshwright-Store"), backup.body, "Content-Type: application/octet-stream"}
 		}, []string{"cluster acme/edge-1 would be reverted", shopEmpty, basketOpen}},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -8,7 +8,8 @@ import (
 )
 
 func getOpenAPIYAML(r *request) (*rest.Response, error) {
-	return &rest.Response{Status: http.StatusOK, Raw: r.decoder.Document.YAML, ContentType: "application/yaml"}, nil
+	text, err := r.decoder.Document.YAML()
+	return &rest.Response{Status: http.StatusOK, Raw: text, ContentType: "text/yaml; charset=utf-8"}, err
 }
 
 func getOpenAPIJSON(r *request) (*rest.Response, error) {

@@ -14,12 +14,10 @@ import (
 
 // Document is the OpenAPI document. It is immutable.
 type Document struct {
-	YAML []byte // the whole document
-
 	operations map[string]Operation
 	schemas    map[string]*Schema
 
-	json, page, jsonSchema func() ([]byte, error) // each is computed on first use
+	yaml, json, page, jsonSchema func() ([]byte, error) // each is computed on first use
 }
 
 // Operation describes one method of one path.
@@ -67,10 +65,15 @@ func parseDocument(text []byte) (*Document, error) {
 	if err != nil {
 		return nil, err
 	}
-	d := &Document{YAML: text, operations: map[string]Operation{}, schemas: schemas}
+	d := &Document{operations: map[string]Operation{}, schemas: schemas}
 	d.page, d.jsonSchema = sync.OnceValues(d.renderPage), sync.OnceValues(d.renderJSONSchema)
+	d.yaml = sync.OnceValues(func() ([]byte, error) { return d.addDerivedSchemas(text) })
 	d.json = sync.OnceValues(func() ([]byte, error) {
-		out, err := jsonyaml.YAMLToJSONStrict(text)
+		whole, err := d.YAML()
+		if err != nil {
+			return nil, err
+		}
+		out, err := jsonyaml.YAMLToJSONStrict(whole)
 		return append(out, '\n'), err
 	})
 	for template, methods := range source.Paths {
@@ -94,6 +97,9 @@ func parseDocument(text []byte) (*Document, error) {
 	}
 	return d, nil
 }
+
+// YAML returns the whole document.
+func (d *Document) YAML() ([]byte, error) { return d.yaml() }
 
 // JSON returns the whole document as JSON.
 func (d *Document) JSON() ([]byte, error) { return d.json() }

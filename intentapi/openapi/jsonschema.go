@@ -15,7 +15,6 @@ func (d *Document) JSONSchema() ([]byte, error) { return d.jsonSchema() }
 // renderJSONSchema uses draft 7, which is the newest that all releases of yaml-language-server read. With if and then,
 // an editor shows the errors for the document's own kind, which it does not with oneOf.
 func (d *Document) renderJSONSchema() ([]byte, error) {
-	type object = map[string]any
 	var kinds []string
 	var cases []object
 	for i, form := range document.Forms {

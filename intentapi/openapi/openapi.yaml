@@ -9,7 +9,10 @@ info:
     **Documents** are the main interface. `POST /v2/apply` takes the same files as `meshwright apply`, and
     `/v2/documents/{kind}/{objectName}` reads, edits and deletes one document.
 
-    **EMCO's paths** address the same objects one at a time, as `{metadata, spec}`. A `PUT` may omit the name. A body is JSON, or one YAML document as `application/yaml`. Unknown and repeated
+    **EMCO's paths** address the same objects one at a time, as `{metadata, spec}`. A `PUT` may omit the name.
+
+    **Bodies.** Every operation that takes JSON also takes YAML as `application/yaml`. The operations do not list that media
+    type, because some client generators do not support it. Unknown and repeated
     fields are refused, and so are unknown query parameters. Fields that a Kubernetes API server adds to an object, such
     as `status` and `metadata.managedFields`, are ignored.
 
@@ -2032,15 +2035,7 @@ components:
           properties:
             v4: { type: string, description: 'The virtual IPv4 address.' }
             v6: { type: string, description: 'The virtual IPv6 address.' }
-    Document:
-      type: object
-      required: [apiVersion, kind]
-      description: 'A document. /schema.json describes the fields of each kind.'
-      properties:
-        apiVersion: { type: string }
-        kind: { type: string }
-        metadata: { type: object }
-        spec: { type: object }
+    Document: {} # see derived.go
     DocumentList:
       type: object
       required: [kind, items]

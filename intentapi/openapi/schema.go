@@ -83,7 +83,7 @@ func (r schemaReader) readNamed(name string) (s *Schema, err error) {
 // readReference returns the shared schema of a reference, or a copy if the reference has its own description. So
 // a schema that refers to itself must not describe that reference.
 func (r schemaReader) readReference(reference, description string) (*Schema, error) {
-	shared, err := r.readNamed(strings.TrimPrefix(reference, "#/components/schemas/"))
+	shared, err := r.readNamed(strings.TrimPrefix(reference, schemaPrefix))
 	if err != nil || description == "" {
 		return shared, err
 	}

@@ -21,7 +21,7 @@ var (
 	baseYAML string
 )
 
-// expandSources returns the whole document as YAML.
+// expandSources returns the document as YAML, without the derived schemas.
 func expandSources() ([]byte, error) {
 	t, err := template.New("paths.yaml.tmpl").Funcs(template.FuncMap{
 		"parameters": formatParameters,

@@ -24,7 +24,7 @@ appears under its name only when it is complete and was read back from the disk.
 
 The file holds private keys. Whoever has it can read them, unless the server was started with --encryption-key-file.`
 
-const backupMediaType = "application/vnd.meshwright.backup"
+const backupMediaType = "application/octet-stream"
 
 func newBackup(conn *cli.Connection) *cobra.Command {
 	var file string
