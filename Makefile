@@ -130,7 +130,7 @@ diagrams: ## Draw the diagrams of the documentation again. This needs Graphviz.
 ##@ Test the whole system
 
 ALL_TESTS := lint lint-system-tests check-generated test test-long test-linearizability test-simulation test-alerts \
-  test-istiod test-traffic test-demo test-kubernetes test-pods test-emco test-console test-integrations test-faults
+  test-istiod test-traffic test-demo test-kubernetes test-pods test-emco test-console test-contract test-integrations test-faults
 
 .PHONY: test-all
 test-all: build-gotestsum install-kubernetes ## Run all tests at full length, with new seeds. This needs Linux and root, and takes over an hour.
@@ -197,13 +197,18 @@ screenshots: build install-chromium ## Take the pictures of the web console in d
 	export TEST_SCREENSHOTS=$(BIN)/screenshots && $(TEST_SYSTEM) $(MANUAL) -count=1 -run '^TestScreenshots$$' ./console
 	for page in fleet services rollout; do cp $(BIN)/screenshots/$$page-1400-light.webp docs/images/console-$$page.webp; done
 
+.PHONY: test-contract
+test-contract: build ## Test the OpenAPI document with a generated client and Schemathesis. This needs Python 3.11 or later.
+	@./test/install.sh venv $(BIN)/venv test/contract/requirements.txt
+	export PATH="$(BIN)/venv/bin:$$PATH" && $(TEST_SYSTEM) -count=1 -timeout=20m $(TESTFLAGS) ./contract
+
 .PHONY: test-istiod
 test-istiod: build build-istiod install-kubernetes ## Test the path from REST to real istiods.
 	$(TEST_SYSTEM) -count=1 -timeout=20m .
 
 .PHONY: test-integrations
 test-integrations: build build-istiod build-telemetry install-cosign install-kubernetes install-prometheus install-chromium ## Test with Prometheus, Jaeger, cosign, a name server and an OpenID provider.
-	$(TEST_SYSTEM) -count=1 -timeout=20m $$(go list ./... | grep -Ev '/(test|console|demo|faults|kubernetes|pods|traffic)$$')
+	$(TEST_SYSTEM) -count=1 -timeout=20m $$(go list ./... | grep -Ev '/(test|console|contract|demo|faults|kubernetes|pods|traffic)$$')
 
 .PHONY: test-traffic
 test-traffic: build install-mesh ## Make real calls through Envoy on a stock Istio. This needs root. TESTFLAGS=-short uses only the shared mesh.

@@ -1,0 +1,3 @@
+// Package contract tests a node's OpenAPI document with a generated Python client and with Schemathesis.
+// make test-contract installs these tools.
+package contract
