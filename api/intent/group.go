@@ -102,6 +102,9 @@ func (g *GroupSpec) validate(v *field.Violations) {
 			at.Add("has no cluster: give clusters, a selector, or both")
 		}
 	}
+	for i, c := range g.AppContexts {
+		v.In("appContexts").At(i).In("id").Check(field.CheckName(c.ID))
+	}
 	for _, app := range slices.Sorted(maps.Keys(g.ServiceAccounts)) {
 		at := v.In("serviceAccounts").In(app)
 		at.Check(field.CheckName(app))

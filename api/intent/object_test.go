@@ -86,6 +86,7 @@ func expandWords(s string) string {
 var nothingRefused = map[string]string{
 	"Cluster /spec/allowUnauthenticated":                                         "a boolean",
 	"DeploymentIntentGroup /spec/sidecarScope":                                   "a boolean",
+	"DeploymentIntentGroup /spec/appContexts/*/active":                           "a boolean",
 	"DeploymentIntentGroup /spec/gatewayApi":                                     "a boolean",
 	"InboundIntent /spec/exactPrincipals":                                        "a boolean",
 	"InboundIntent /spec/external/clientsOnly":                                   "a boolean",
