@@ -203,15 +203,16 @@ func TestConflictsRecordTheirMentions(t *testing.T) {
 	}
 }
 
-// TestPagesHaveNoRESTPaths keeps the storage tree out of daily work. Only two pages are about it.
+// TestPagesHaveNoRESTPaths keeps the storage tree out of daily work. Only the pages about the REST API contain paths.
 func TestPagesHaveNoRESTPaths(t *testing.T) {
 	pages, err := filepath.Glob("docs/*/*.md")
 	if err != nil {
 		t.Fatal(err)
 	}
+	apiPages := []string{"docs/reference/rest.md", "docs/design/documents.md", "docs/integrations/emco.md", "docs/integrations/emco-paths.md"}
 	restPath := regexp.MustCompile(`.*(/v2/|anchor:|composite-apps/).*`)
 	for _, page := range pages {
-		if line := restPath.FindString(testfile.Read(t, page)); line != "" && !slices.Contains([]string{"rest.md", "emco.md"}, filepath.Base(page)) {
+		if line := restPath.FindString(testfile.Read(t, page)); line != "" && !slices.Contains(apiPages, page) {
 			t.Errorf("%s has a REST path: use a kind and a name, or move it to docs/reference/rest.md:\n%s", page, line)
 		}
 	}
