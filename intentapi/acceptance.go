@@ -65,7 +65,7 @@ func (r *request) clustersToAccept() (clusters []intent.Path, err error) {
 			return nil, rest.InvalidParameter("cluster", "must list clusters as provider/cluster, separated by commas")
 		}
 		if r.State.Get(cluster) == nil {
-			return nil, objectNotFound(cluster)
+			return nil, r.notFound(referenceTo(cluster), response.WithoutDeleted)
 		}
 		clusters = append(clusters, cluster)
 	}

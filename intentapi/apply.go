@@ -2,6 +2,7 @@ package intentapi
 
 import (
 	"cmp"
+	"errors"
 	"net/http"
 	"slices"
 
@@ -51,7 +52,7 @@ func applyDocuments(r *request) (*rest.Response, error) {
 		return nil, err
 	}
 	done.Warnings = slices.Concat(skipWarnings(docs), done.Warnings, change.Warnings)
-	return done.documentResponse(), nil
+	return done.documentResponse(change.existing...), nil
 }
 
 func (r *request) setParameters() (set string, prune bool, err error) {
@@ -128,6 +129,9 @@ func (r *request) deleteObjects(docs documents.Documents, options pipeline.Optio
 		}
 		return pipeline.Transaction(ops...), r.checkDocumentVersion(st, named)
 	}, options)
+	if rejection, ok := errors.AsType[*intent.Error](err); ok && rejection.Kind == intent.NotFound && rejection.Path != "" {
+		rejection.Detail += r.suggestNames(referenceTo(rejection.Path), response.WithoutDeleted)
+	}
 	if _, err := locateRejection(err, sources); err != nil {
 		return nil, err
 	}
@@ -218,7 +222,8 @@ func (r *request) commitDocuments(operations pipeline.Operations, options pipeli
 }
 
 // documentResponse returns the response to a write of documents, with one result for each object.
-func (c *commitResult) documentResponse() *rest.Response {
+// existing lists described objects that needed no operation.
+func (c *commitResult) documentResponse(existing ...intent.Path) *rest.Response {
 	if !c.isStored() {
 		return c.pendingResponse()
 	}
@@ -235,6 +240,11 @@ func (c *commitResult) documentResponse() *rest.Response {
 			out.Results = append(out.Results, response.OperationResult{Name: document.Name(op.Path), Path: op.Path, Effect: c.Effects[i]})
 		} else if out.Results[j].Effect == intent.Unchanged {
 			out.Results[j].Effect = c.Effects[i]
+		}
+	}
+	for _, p := range existing {
+		if _, isListed := indexOf[p]; !isListed {
+			out.Results = append(out.Results, response.OperationResult{Name: document.Name(p), Path: p, Effect: intent.Unchanged})
 		}
 	}
 	return &rest.Response{Status: http.StatusOK, Body: out, Revision: c.Revision}

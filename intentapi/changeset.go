@@ -24,6 +24,7 @@ type ChangeSet struct {
 
 	// Each call of Operations sets these fields.
 	written  []*documents.Document // the source of each operation
+	existing []intent.Path         // described objects that are only created if absent, and exist
 	Warnings []string
 }
 
@@ -132,9 +133,12 @@ func decodeState(decoder codec.Decoder, d *documents.Document) (*intent.ObjectSt
 func (c *ChangeSet) Operations(st *state.State) (command rules.Command, err error) {
 	var ops []intent.Op
 	updates := map[int]*update{}
-	c.written = nil
+	c.written, c.existing = nil, nil
 	for _, e := range c.entries {
 		if e.Action == documents.CreateIfAbsent && st.Get(e.Path) != nil {
+			if !e.IsImplied {
+				c.existing = append(c.existing, e.Path)
+			}
 			continue
 		}
 		if e.update != nil {

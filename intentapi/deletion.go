@@ -34,6 +34,9 @@ func (r *request) deletionStatus(p intent.Path, since intent.Revision) (*respons
 	}
 	last := r.State.LastDeletion(p)
 	if last == nil {
+		if suggestion := r.suggestNames(referenceTo(p), response.WithDeleted); suggestion != "" {
+			return nil, intent.Errorf(intent.NotFound, "%s does not exist, and the history has no deletion of it%s", document.Name(p), suggestion)
+		}
 		return nil, problem.New(http.StatusNotFound, fmt.Sprintf("%s does not exist, and the history has no deletion of it: check the name. If it was deleted long ago, only a cluster that is in sync is sure to have lost it", document.Name(p)))
 	}
 	out := &response.IntentStatus{

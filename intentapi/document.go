@@ -26,7 +26,7 @@ func getDocument(r *request) (*rest.Response, error) {
 	}
 	o := r.State.Get(p)
 	if o == nil && hasIntent(r.State, p) {
-		return nil, intent.Errorf(intent.NotFound, "%s has no document, because nothing is granted to it", document.Name(p))
+		return nil, intent.Errorf(intent.NotFound, "%s", describeUngranted(p))
 	} else if o == nil {
 		return nil, r.notFound(referenceTo(p), response.WithoutDeleted)
 	}
@@ -35,6 +35,11 @@ func getDocument(r *request) (*rest.Response, error) {
 		return nil, err
 	}
 	return r.asYAMLIfAccepted(&rest.Response{Status: http.StatusOK, Body: doc, ETag: documentVersion(r.State, o)}, doc)
+}
+
+// describeUngranted explains why a project that contains intents has no document.
+func describeUngranted(p intent.Path) string {
+	return document.Name(p) + " has no document, because nothing is granted to it"
 }
 
 // maxPageObjects ends a page of large documents early.
@@ -57,18 +62,20 @@ func listDocuments(r *request) (*rest.Response, error) {
 	var last intent.Path
 	objects := 0
 	for o := range r.listMatching(&q) {
-		if o.Spec == nil { // a project without grants
-			continue
-		}
-		if len(list.Items) == q.limit || objects > maxPageObjects {
+		if len(list.Items)+len(list.Warnings) == q.limit || objects > maxPageObjects {
 			resp.Link = r.nextPageLink(string(last))
 			break
+		}
+		last = o.Path
+		if o.Spec == nil {
+			list.Warnings = append(list.Warnings, describeUngranted(o.Path))
+			continue
 		}
 		doc, err := encodeDocument(r.State, o)
 		if err != nil {
 			return nil, err
 		}
-		list.Items, last = append(list.Items, doc), o.Path
+		list.Items = append(list.Items, doc)
 		objects += len(documentObjects(r.State, o))
 	}
 	return r.asYAMLIfAccepted(resp, list.Items...)

@@ -47,7 +47,7 @@ func createJoinToken(r *request) (*rest.Response, error) {
 	}
 	return r.respondWithToken(func(ca *access.CA) (*response.JoinToken, []intent.Op, error) {
 		if r.State.Get(cluster) == nil {
-			return nil, nil, objectNotFound(cluster)
+			return nil, nil, r.notFound(referenceTo(cluster), response.WithoutDeleted)
 		}
 		return r.newJoinToken(ca, cluster, expiresAt)
 	})

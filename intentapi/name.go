@@ -91,18 +91,23 @@ func (r *request) findUnique(reference document.Reference, deleted response.Dele
 	return "", ambiguous
 }
 
-// notFound returns a 404 that suggests similar names. It searches all projects and groups that the caller may read,
-// and then all kinds, because any of these may be the mistake.
+// notFound returns a 404 that suggests similar names.
 func (r *request) notFound(reference document.Reference, deleted response.DeletedObjects) error {
+	return intent.Errorf(intent.NotFound, "%s not found%s", reference, r.suggestNames(reference, deleted))
+}
+
+// suggestNames returns ": did you mean NAME?", or "". It searches all projects and groups that the caller may read,
+// and then all kinds, because any of these may be the mistake.
+func (r *request) suggestNames(reference document.Reference, deleted response.DeletedObjects) string {
 	absent, _ := reference.Path()
 	for _, kinds := range [][]intent.Kind{{reference.Kind}, intent.Kinds} {
 		s := &search{request: r, kinds: kinds, includesAbsent: deleted != response.WithoutDeleted}
 		found := slices.DeleteFunc(slices.Collect(s.candidates(s.similarTo(reference.Name))), func(o response.FoundObject) bool { return o.Path == absent })
 		if len(found) > 0 {
-			return intent.Errorf(intent.NotFound, "%s not found: did you mean %s?", reference, strings.Join(listNames(found, maxSuggestions), " or "))
+			return ": did you mean " + strings.Join(listNames(found, maxSuggestions), " or ") + "?"
 		}
 	}
-	return intent.Errorf(intent.NotFound, "%s not found", reference)
+	return ""
 }
 
 // listNames returns the names of the first objects in natural order.

@@ -40,14 +40,14 @@ func (c *Client) Document(ctx context.Context, p intent.Path) (doc map[string]an
 }
 
 // Documents returns the documents of the kind, the project and the group of scope that match a label selector.
-func (c *Client) Documents(ctx context.Context, scope document.Reference, selector string) (_ []map[string]any, err error) {
+func (c *Client) Documents(ctx context.Context, scope document.Reference, selector string) (_ []map[string]any, warnings []string, err error) {
 	all, query := []map[string]any{}, newQuery(map[string]string{"project": scope.Project, "group": scope.Group, "labelSelector": selector})
 	for hasNext := true; hasNext && err == nil; {
 		var page response.DocumentList
 		hasNext, err = c.getPage(ctx, "/v2/documents/"+document.NounOf(scope.Kind).Plural, query, &page)
-		all = append(all, page.Items...)
+		all, warnings = append(all, page.Items...), append(warnings, page.Warnings...)
 	}
-	return all, err
+	return all, warnings, err
 }
 
 // ExportOptions selects the objects of an export. The zero value selects all.

@@ -3,6 +3,7 @@ package cli
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"net/http"
 	"slices"
 	"strings"
@@ -154,6 +155,8 @@ func (r *Resolver) askServer(ctx context.Context, reference document.Reference) 
 	p, err := c.Resolve(ctx, reference, r.Deleted)
 	if client.HasStatus(err, http.StatusConflict) {
 		err = Usagef("%w", err)
+	} else if client.IsNotFound(err) {
+		err = fmt.Errorf("%w\n`meshwright get %s` lists the names", err, document.NounOf(reference.Kind).Plural)
 	}
 	return p, err
 }

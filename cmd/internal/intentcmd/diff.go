@@ -45,6 +45,7 @@ func newDiff(conn *cli.Connection) *cobra.Command {
 				err = printPlan(cmd.OutOrStdout(), result.Preview, err)
 			} else if err == nil { // standard output is a patch
 				cli.PrintRunning(cmd.ErrOrStderr(), result.Preview)
+				cli.PrintWarnings(cmd.ErrOrStderr(), result.Preview.Warnings)
 				cli.PrintLosses(cmd.ErrOrStderr(), result.Preview.NeedsConfirmation)
 				err = printPatch(cmd.OutOrStdout(), "stored", "given", result.Preview.Documents)
 			}

@@ -155,12 +155,13 @@ func (g *getter) list(cmd *cobra.Command, c *client.Client, noun document.Noun, 
 }
 
 func (g *getter) listDocuments(cmd *cobra.Command, c *client.Client, noun document.Noun, collection intent.Path) error {
-	docs, err := c.Documents(cmd.Context(), g.resolver.Reference(noun.Kind, ""), g.selector)
+	docs, warnings, err := c.Documents(cmd.Context(), g.resolver.Reference(noun.Kind, ""), g.selector)
 	if err != nil {
 		return err
 	}
 	docs = slices.DeleteFunc(docs, func(d map[string]any) bool { return !document.PathOf(d).IsWithin(collection) })
-	if len(docs) == 0 {
+	cli.PrintWarnings(cmd.ErrOrStderr(), warnings)
+	if len(docs)+len(warnings) == 0 {
 		fmt.Fprintln(cmd.ErrOrStderr(), g.explainEmptyList(noun))
 	}
 	return g.writeDocuments(cmd.OutOrStdout(), docs)
