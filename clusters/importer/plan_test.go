@@ -1,6 +1,7 @@
 package importer
 
 import (
+	"encoding/json"
 	"strings"
 	"testing"
 	"time"
@@ -113,7 +114,11 @@ metadata:
 spec: {egress: [{hosts: [./*]}]}`), cluster)[0]
 	const want = `{"metadata":{"name":"sidecar-default"},"spec":{"clusters":{"clusters":[{"clusterProvider":"edge","cluster":"shop-1"}]},` +
 		`"resource":{"apiVersion":"networking.istio.io/v1beta1","kind":"Sidecar","metadata":{"name":"default","namespace":"shop","labels":{"team":"web"}},"spec":{"egress":[{"hosts":["./*"]}]}}}}`
-	if diff := cmp.Diff(want, string(cluster.Body(item))); diff != "" {
+	body, err := json.Marshal(map[string]any{"metadata": map[string]any{"name": item.Intent.Name()}, "spec": cluster.ResourceSpec(item)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if diff := cmp.Diff(want, string(body)); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 	if created := item.State().CreatedAt; !created.Equal(time.Date(2024, 2, 29, 12, 0, 0, 0, time.UTC)) {

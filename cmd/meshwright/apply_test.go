@@ -1,37 +1,73 @@
 package main
 
 import (
-	"bytes"
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"net/http/httptest"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
+	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
-// TestRejectionsNameLines checks that violations name the lines of the user's file.
-func TestRejectionsNameLines(t *testing.T) {
-	url := startServer(t, 422, "application/problem+json", `{"title":"Unprocessable Entity","status":422,"detail":"the transaction holds objects that are not legal",
-		"errors":[{"field":"/operations/0/body/spec/network","message":"is no label value"},{"field":"/operations/1/path","message":"is in the way"},{"field":"/else","message":"is odd"}],"requestId":"r1"}`)
-	dir := t.TempDir()
-	file := filepath.Join(dir, "in.yaml")
-	testfile.Write(t, file, "anchor: "+group+"\n---\nanchor: /v2/cluster-providers/edge/clusters/c1\nspec:\n  network: '-'\n")
-	got := meshwright("", nil, "apply", "-f", dir, "--server", url)
-	want := result{cli.ExitRefused, "", "meshwright: 422 Unprocessable Entity: the transaction holds objects that are not legal\n" +
-		"  " + file + ":5 (document 2): /spec/network: is no label value\n" +
-		"  " + file + ":1 (document 1): is in the way\n" +
-		"  /else: is odd\n" +
-		"(request id r1)\n"}
-	if diff := cmp.Diff(want, got); diff != "" {
-		t.Error(diff)
+// TestApplyEqualsPost gives the same text to apply and, as curl does, to POST /v2/apply of a second node.
+// The results, the warnings and the errors with their lines and fields must be the same.
+func TestApplyEqualsPost(t *testing.T) {
+	applied, posted := newClient(t, mustStart(t)).URL(), newClient(t, mustStart(t)).URL()
+	const service = "apiVersion: meshwright.io/v1\nkind: Service\nmetadata: {name: catalog, project: shop, group: prod}\nspec:\n"
+	for _, step := range []struct {
+		name, text string
+		code       int
+		places     []string // of the errors, as "LINE FIELD"
+	}{
+		{"no document", "", cli.ExitUsage, nil},
+		{"a missing group", service + "  port: 80\n", cli.ExitRefused, []string{"3 metadata.group"}},
+		{"new objects", testfile.Read(t, "../../deploy/example/fleet.yaml"), cli.ExitOK, nil},
+		{"a replacement with a warning", service + "  port: 8080\n  targetPort: 8080\n  clients: [frontend, unplaced]\n", cli.ExitOK, nil},
+		{"an unknown field", service + "  port: 80\n  prot: 80\n", cli.ExitUsage, []string{"6 spec.prot"}},
+		{"an invalid value", shortGroup + "---\n" + service + "  port: 70000\n", cli.ExitRefused, []string{"7 spec.port"}},
+	} {
+		file := testfile.Temp(t, step.text)
+		answer := process.MustSend(t, http.DefaultClient, "POST", posted+"/v2/apply?confirm=true", step.text, "Content-Type: application/x-www-form-urlencoded")
+		var body struct {
+			response.Transaction
+			problem.Problem
+		}
+		if err := json.Unmarshal([]byte(answer.Body), &body); err != nil {
+			t.Fatal(err)
+		}
+
+		want := result{Code: step.code}
+		for _, r := range body.Results {
+			want.Stdout += fmt.Sprintf("%-9s %s\n", cli.EffectName(r.Effect), r.Name)
+		}
+		for _, warning := range body.Warnings {
+			want.Stderr += "warning: " + warning + "\n"
+		}
+		if answer.Status != http.StatusOK {
+			want.Stderr = fmt.Sprintf("meshwright: %d %s: %s\n", answer.Status, body.Title, body.Detail)
+		}
+		var places []string
+		for _, v := range body.Errors {
+			places = append(places, fmt.Sprintf("%d %s", v.Line, v.Field))
+			want.Stderr += fmt.Sprintf("  %s:%d (document %d): %s: %s\n", file, v.Line, v.Document, v.Field, v.Message)
+		}
+		if diff := cmp.Diff(step.places, places); diff != "" {
+			t.Errorf("%s: the places of the errors (-want +got):\n%s", step.name, diff)
+		}
+
+		got := meshwright("", nil, "apply", "-f", file, "--confirm", "--server", applied)
+		got.Stderr = varying.ReplaceAllString(got.Stderr, "")
+		if diff := cmp.Diff(want, got); diff != "" {
+			t.Errorf("%s (-POST +apply):\n%s", step.name, diff)
+		}
 	}
 }
 
@@ -86,7 +122,7 @@ No cluster's configuration would change.
 	}
 }
 
-// TestLargeFolder changes a few documents of a folder with more objects than one transaction takes.
+// TestLargeFolder changes a few documents of a folder with more objects than a rollout can change.
 func TestLargeFolder(t *testing.T) {
 	doc := func(kind, metadata, spec string) string {
 		return fmt.Sprintf("---\n{apiVersion: meshwright.io/v1, kind: %s, metadata: {%s}, spec: {%s}}\n", kind, metadata, spec)
@@ -98,7 +134,7 @@ func TestLargeFolder(t *testing.T) {
 		return doc("Service", "name: api, group: "+group, "port: 80, targetPort: 80, clients: [{name: web, allow: ["+allow+"]}]")
 	}
 	var filler strings.Builder
-	for i := range 1000 {
+	for i := range 2000 {
 		filler.WriteString(doc("Cluster", fmt.Sprint("name: idle-", i), ""))
 	}
 	base := doc("Cluster", "name: dc-1, labels: {tier: dc}", "") + doc("Cluster", "name: dc-2, labels: {tier: dc}", "") + group("prod")
@@ -109,10 +145,6 @@ func TestLargeFolder(t *testing.T) {
 	rollout := "apply --rollout " + testfile.Temp(t, "waves: [{percent: 50}]\nsoak: 1h")
 	run := func(text, command string) result {
 		return meshwright(text, nil, append(strings.Fields(command), "-f", "-", "--server", url)...)
-	}
-	want := result{cli.ExitUsage, "", "meshwright: a rollout is one transaction, and these 1008 objects need 2: change fewer objects at a time, or omit --rollout\n"}
-	if diff := cmp.Diff(want, run(filler.String()+stored, rollout)); diff != "" {
-		t.Errorf("the first apply (-want +got):\n%s", diff)
 	}
 	mustRun(t, filler.String()+stored, nil, "apply", "-f", "-", "--server", url)
 
@@ -130,7 +162,14 @@ func TestLargeFolder(t *testing.T) {
 	compare("a removed access point", changed, 1)
 	compare("a service in a new group", stored+group("test")+service("test", "GET /a"), 1)
 
-	for _, want := range []string{"started   rollout 3\n", "running   rollout 3\n"} {
+	got := run(strings.ReplaceAll(filler.String(), "spec: {}", "spec: {region: eu}")+changed, rollout)
+	got.Stderr = varying.ReplaceAllString(got.Stderr, "")
+	want := result{cli.ExitRefused, "", "meshwright: 409 Conflict: a rollout can change at most 2000 objects, and this write changes 2001: change fewer objects at a time, or apply them without a rollout\n"}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("a rollout that changes every cluster (-want +got):\n%s", diff)
+	}
+
+	for _, want := range []string{"started   rollout 2\n", "running   rollout 2\n"} {
 		if got := run(filler.String()+changed, rollout); got.Code != 0 || got.Stdout != want {
 			t.Errorf("got %+v, want %q", got, want)
 		}
@@ -138,34 +177,41 @@ func TestLargeFolder(t *testing.T) {
 	compare("a revert of the rollout", stored, 1)
 }
 
-// TestSeveralTransactions applies more objects than one transaction takes.
-func TestSeveralTransactions(t *testing.T) {
-	var sizes []int
-	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		var body bytes.Buffer
-		body.ReadFrom(r.Body)
-		sizes = append(sizes, strings.Count(body.String(), `"method":"PUT"`))
-		if len(sizes) == 2 {
-			w.WriteHeader(http.StatusConflict)
-			return
+// TestLargeFolderIsAtomic applies 3,000 objects with a mistake in the last file. Nothing may be stored: a client
+// without its access points, for example, could make every call.
+func TestLargeFolderIsAtomic(t *testing.T) {
+	env := cli.Environment{"MESHWRIGHT_SERVER": newClient(t, mustStart(t)).URL()}
+	const service = "---\n{apiVersion: meshwright.io/v1, kind: Service, metadata: {name: %s}, spec: {port: %d, clients: [{name: c, allow: [GET /]}]}}\n"
+	dir := t.TempDir()
+	testfile.Write(t, filepath.Join(dir, "group.yaml"), shortGroup)
+	for i := range 10 {
+		var text strings.Builder
+		for j := range 100 {
+			fmt.Fprintf(&text, service, fmt.Sprint("s", 100*i+j), 80)
 		}
-		fmt.Fprint(w, `{"results":[{"path":"/v2/x","effect":"replaced"}]}`)
-	}))
-	t.Cleanup(srv.Close)
-	var in strings.Builder
-	for i := range 1500 {
-		fmt.Fprintf(&in, "---\nanchor: /v2/cluster-providers/edge/clusters/c%d\n", i)
+		testfile.Write(t, filepath.Join(dir, fmt.Sprintf("services-%d.yaml", i)), text.String())
 	}
-	got := meshwright(in.String(), nil, "apply", "-f", "-", "-o", "json", "--server", srv.URL)
-	want := result{
-		cli.ExitRefused, "[\n  {\n    \"path\": \"/v2/x\",\n    \"effect\": \"updated\"\n  }\n]\n",
-		"The 1500 objects need 2 transactions. Each is applied whole or not at all. If one fails, those before it stay applied.\n" +
-			"meshwright: 409 Conflict\n",
+
+	// The first mistake is found in the document itself, and the second only while the operations are applied.
+	last := filepath.Join(dir, "z.yaml")
+	const noParent = "its parent, the service default/default/absent, does not exist: create it first"
+	for _, mistake := range []struct{ text, want string }{
+		{
+			fmt.Sprintf(service, "last", 70000),
+			"422 Unprocessable Entity: the documents are invalid\n  " + last + ":2 (document 1): spec.port: must be from 1 to 65535, is 70000\n",
+		},
+		{
+			"{apiVersion: meshwright.io/v1, kind: Client, metadata: {name: c, service: absent}}",
+			"409 Conflict: client default/default/absent/c: " + noParent + "\n  " + last + ":1 (document 1): " + noParent + "\n",
+		},
+	} {
+		testfile.Write(t, last, mistake.text)
+		checkLine(t, env, "apply -f "+dir, cli.ExitRefused, mistake.want)
+		checkLine(t, env, "export", cli.ExitOK, "")
 	}
-	if diff := cmp.Diff(want, got); diff != "" {
-		t.Error(diff)
-	}
-	if diff := cmp.Diff([]int{1000, 500}, sizes); diff != "" {
-		t.Error(diff)
+
+	testfile.Write(t, last, fmt.Sprintf(service, "last", 80))
+	if got, want := strings.Count(mustRun(t, "", env, "apply", "-f", dir), "created "), 2+3*1001; got != want {
+		t.Errorf("the corrected folder creates %d objects, want %d", got, want)
 	}
 }

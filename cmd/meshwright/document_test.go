@@ -79,28 +79,6 @@ func TestFirstIntentInShortForm(t *testing.T) {
 
 const shortGroup = "{apiVersion: meshwright.io/v1, kind: Group, metadata: {name: default}}\n"
 
-// TestServiceStaysInOneTransaction applies more objects than a transaction takes. A client must not be stored
-// without its access points, because it could then make every call.
-func TestServiceStaysInOneTransaction(t *testing.T) {
-	c := newClient(t, mustStart(t))
-	text := shortGroup
-	for i := range 340 {
-		action := "ALLOW"
-		if i == 339 {
-			action = "wrong" // the second transaction fails
-		}
-		text += fmt.Sprintf("---\n{apiVersion: meshwright.io/v1, kind: Service, metadata: {name: s%d}, spec: {port: 80, clients: [{name: c, accessPoints: [{name: p, action: %s, access: [GET], url: [/]}]}]}}\n", i, action)
-	}
-	got := meshwright(text, nil, "apply", "-f", "-", "--server", c.URL())
-	if n := strings.Count(got.Stdout, "created "); got.Code != cli.ExitRefused || n != 2+3*332 {
-		t.Fatalf("apply created %d objects, and ended with %d: %.500s", n, got.Code, got.Stderr)
-	}
-	stored := meshwright("", nil, "export", "--server", c.URL()).Stdout
-	if diff := cmp.Diff([]int{332, 332}, []int{strings.Count(stored, "kind: Service\n"), strings.Count(stored, "action: ALLOW\n")}); diff != "" {
-		t.Errorf("services and access points (-want +got):\n%s", diff)
-	}
-}
-
 // TestConcurrentReplacements has several writers create and replace one service. Each must succeed, and the service
 // must end as one of them has described it.
 func TestConcurrentReplacements(t *testing.T) {
@@ -125,28 +103,5 @@ func TestConcurrentReplacements(t *testing.T) {
 	}
 	if same != 1 {
 		t.Errorf("the service equals %d of the documents:\n%s", same, meshwright("", nil, "export", "--server", url).Stdout)
-	}
-}
-
-// TestClientStaysInOneTransaction is like TestServiceStaysInOneTransaction for clients that are documents of their
-// own, and for those of a service that is too large for one transaction.
-func TestClientStaysInOneTransaction(t *testing.T) {
-	const service = "{apiVersion: meshwright.io/v1, kind: Service, metadata: {name: s}, spec: {port: 80}}\n"
-	var clients strings.Builder
-	for i := range 12 {
-		fmt.Fprintf(&clients, "---\n{apiVersion: meshwright.io/v1, kind: Client, metadata: {name: c%02d, service: s}, spec: {accessPoints: [", i)
-		for j := range 90 {
-			fmt.Fprintf(&clients, "{name: p%d, action: ALLOW, access: [GET], url: [/%d]}, ", j, i)
-		}
-		clients.WriteString("]}}\n")
-	}
-	text := strings.ReplaceAll(clients.String(), "[/11]", "[wrong]") // the last transaction fails
-	for _, text := range []string{text, service + text} {
-		url := newClient(t, mustStart(t)).URL()
-		mustRun(t, shortGroup+"---\n"+service, nil, "apply", "-f", "-", "--server", url)
-		got := meshwright(text, nil, "apply", "-f", "-", "--server", url)
-		if diff := cmp.Diff([]int{cli.ExitRefused, 10, 900}, []int{got.Code, strings.Count(got.Stdout, "created   client "), strings.Count(got.Stdout, "created   accesspoint ")}); diff != "" {
-			t.Errorf("exit code, clients and access points (-want +got):\n%s%.500s", diff, got.Stderr)
-		}
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/intentapi/client"
 	"github.com/meshwright/meshwright/internal/doctest"
@@ -27,20 +28,18 @@ import (
 func bundleHashes(t *testing.T, c *client.Client) map[string]string {
 	t.Helper()
 	hashes := map[string]string{}
-	var clusters struct {
-		Documents []struct{ Anchor intent.Path }
-	}
-	if err := c.Get(t.Context(), "/v2/export", url.Values{"path": {"/v2/cluster-providers"}}, &clusters); err != nil {
+	var clusters response.Table
+	if err := c.Get(t.Context(), "/v2/table/clusters", url.Values{"omitCells": {"true"}}, &clusters); err != nil {
 		t.Fatal(err)
 	}
-	for _, cluster := range clusters.Documents {
-		resp, err := c.Send(t.Context(), client.Request{Method: http.MethodGet, Path: string(cluster.Anchor) + "/bundle"})
+	for _, cluster := range clusters.Rows {
+		resp, err := c.Send(t.Context(), client.Request{Method: http.MethodGet, Path: string(cluster.Path) + "/bundle"})
 		if err != nil {
 			t.Fatal(err)
 		}
 		resp.Body.Close()
-		if hashes[cluster.Anchor.ClusterName()] = resp.Header.Get("ETag"); resp.Header.Get("ETag") == "" {
-			t.Fatalf("the bundle of %s has no hash", cluster.Anchor)
+		if hashes[cluster.Path.ClusterName()] = resp.Header.Get("ETag"); resp.Header.Get("ETag") == "" {
+			t.Fatalf("the bundle of %s has no hash", cluster.Path)
 		}
 	}
 	if len(hashes) == 0 {

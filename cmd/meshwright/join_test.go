@@ -11,7 +11,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
-	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
@@ -81,7 +80,7 @@ func TestAddCluster(t *testing.T) {
 	h.mustFail("the cluster edge/depot is registered already", "cluster", "add", "edge/depot", "--region", "south")
 	h.checkScript("depot.sh", h.mustRun("", "cluster", "add", "depot"))
 	h.mustFail("/spec/trustDomain", "cluster", "add", "edge/other", "--trust-domain", "$(id)")
-	h.mustFail("does not exist", "status", "edge/other")
+	h.mustFail("cluster edge/other not found", "status", "edge/other")
 }
 
 // TestPinnedHub checks that an agent sends its token to no hub but the one that made it.
@@ -110,7 +109,7 @@ func TestSharedToken(t *testing.T) {
 	key := site.waitForKey()
 	site.stop()
 	h.checkRequests(response.JoinRequest{Cluster: "edge/shop-7", Key: key, Reason: reason, SharedToken: id})
-	h.mustFail("does not exist", "status", "edge/shop-7")
+	h.mustFail("cluster edge/shop-7 not found", "status", "edge/shop-7")
 	h.mustFail("no agent of cluster edge/shop-7 waits with the key", "cluster", "approve", "edge/shop-7", strings.Repeat("0", 32))
 	h.mustRun("", "cluster", "approve", "edge/shop-7", key)
 	site = h.startSite(dir, tokenOf(script, "shop-7"))
@@ -151,7 +150,7 @@ func TestSharedToken(t *testing.T) {
 func TestRefusedAgent(t *testing.T) {
 	t.Parallel()
 	h := startHub(t)
-	token, status := h.newToken("edge/shop-1"), func() string { return h.url() + string(intent.ClusterPath("edge", "shop-1")) + "/status" }
+	token, status := h.newToken("edge/shop-1"), func() string { return h.url() + "/v2/status/clusters/edge/shop-1" }
 	site := h.startSite(t.TempDir(), token)
 	site.waitUntilConnected("edge/shop-1")
 	site.stop()

@@ -217,7 +217,6 @@ func TestExitCodes(t *testing.T) {
 		"no version":            {[]string{"rollback", "shop-1"}, cli.ExitUsage, "accepts between 2 and 3 arg(s)"},
 		"no limit":              {[]string{"audit", "--limit", "0"}, cli.ExitUsage, "--limit must be at least 1"},
 		"no files":              {[]string{"apply"}, cli.ExitUsage, "no file is given"},
-		"empty file":            {[]string{"apply", "-f", os.DevNull}, cli.ExitUsage, "there is no document in it"},
 		"absent file":           {[]string{"apply", "-f", "/nonexistent/x.yaml"}, cli.ExitUsage, "no such file"},
 		"nothing to delete":     {[]string{"delete"}, cli.ExitUsage, "give either objects"},
 		"bad server":            {[]string{"status", "--server", "localhost:9018"}, cli.ExitUsage, "must be a URL"},

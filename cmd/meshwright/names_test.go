@@ -28,7 +28,7 @@ func TestNoPathsForPeople(t *testing.T) {
 	}{
 		{fleet, "apply -f - --dry-run", 0},
 		{fleet, "apply -f - --set shop", 0},
-		{fleet, "apply -f - --set other", 2},
+		{fleet, "apply -f - --set other", 1},
 		{changed, "apply -f - --dry-run", 0},
 		{changed, "diff -f -", 1},
 		{changed, "apply -f - --set shop --prune", 0},

@@ -75,7 +75,7 @@ func TestResolver(t *testing.T) {
 		checkLine(t, env, "outage "+name, cli.ExitOK, want)
 	}
 
-	const several = "several objects match %s: add --project or --group, or give one of these names\n"
+	const several = "409 Conflict: several objects match %s: specify the project or the group, or use one of these names\n"
 	for _, step := range []struct {
 		line string
 		code int
@@ -86,14 +86,17 @@ func TestResolver(t *testing.T) {
 		{"delete service shop/prod/catalog -p bank", 2, "there can be no service shop/prod/catalog in the project bank: the name says otherwise\n"},
 		{"delete servce catalog", 2, "\"servce\" is no kind: did you mean service?\n"},
 		{"delete service", 2, "the name of the service is missing: `meshwright get services` lists them\n"},
-		{"delete client catalog/fronted", 1, "there is no client catalog/fronted\nDid you mean client shop/prod/catalog/frontend?\n"},
-		{"delete route canary", 1, "there is no route canary\n`meshwright get routes` lists the names.\n"},
+		{"delete client catalog/fronted", 1, "404 Not Found: client catalog/fronted not found: did you mean client shop/prod/catalog/frontend?\n`meshwright get clients` lists the names\n"},
+		{"delete route canary", 1, "404 Not Found: route canary not found\n`meshwright get routes` lists the names\n"},
 		{"delete route canary --ignore-absent", 0, ""},
-		{"doctor shop2", 1, "404 Not Found: the cluster edge/shop2 does not exist\nDid you mean cluster edge/shop-2?\n"},
-		{"status frontend", 1, "404 Not Found: the cluster edge/frontend does not exist\nDid you mean client shop/prod/catalog/frontend?\n"},
-		{"export project shoq", 1, "there is no project shoq\n`meshwright get projects` lists the names.\n"},
-		{"audit group shop/tset", 1, "there is no group shop/tset\nDid you mean group shop/test?\n"},
-		{"graph -g tset", 1, "there is no group tset\nDid you mean group shop/test?\n"},
+		{"doctor shop2", 1, "404 Not Found: cluster edge/shop2 not found: did you mean cluster edge/shop-2?\n"},
+		{"cluster token shop2", 1, "404 Not Found: cluster edge/shop2 not found: did you mean cluster edge/shop-2?\n"},
+		{"delete shop2", 1, "404 Not Found: cluster edge/shop2: the cluster does not exist: did you mean cluster edge/shop-2?\n"},
+		{"status group shop/tset", 1, "404 Not Found: group shop/tset does not exist, and the history has no deletion of it: did you mean group shop/test?\n"},
+		{"status frontend", 1, "404 Not Found: cluster edge/frontend not found: did you mean client shop/prod/catalog/frontend?\n"},
+		{"export project shoq", 1, "404 Not Found: project shoq not found\n`meshwright get projects` lists the names\n"},
+		{"audit group shop/tset", 1, "404 Not Found: group shop/tset not found: did you mean group shop/test?\n`meshwright get groups` lists the names\n"},
+		{"graph -g tset", 1, "404 Not Found: group tset not found: did you mean group shop/test?\n`meshwright get groups` lists the names\n"},
 
 		{"__complete wait se", 0, "service\n:36\n"},
 		{"__complete wait sh", 0, "shop-2\nshop-10\nshop-100\n:36\n"},
@@ -114,11 +117,11 @@ func TestResolver(t *testing.T) {
 1            -    created   service shop/prod/catalog                          -
 `},
 		{"rollback service shop/prod/catalog 1", 0, "created   client shop/prod/catalog/frontend\ncreated   accesspoint shop/prod/catalog/frontend/allow-get\n"},
-		{"delete service shop/prod/catalog test/catalog", 0, "deleted   service shop/prod/catalog\ndeleted   service shop/test/catalog\n"},
+		{"delete service shop/prod/catalog test/catalog", 0, "deleted   service shop/test/catalog\ndeleted   service shop/prod/catalog\n"},
 
 		// The name of a deleted object does not pass to its namesake, where that would be a guess.
 		{"wait --for=deleted service catalog", 2, fmt.Sprintf(several, "service catalog") + "  service bank/prod/catalog\n  service shop/prod/catalog (deleted)\n  service shop/test/catalog (deleted)\n"},
-		{"delete service catalog -p shop", 1, "there is no service catalog in the project shop\nDid you mean service bank/prod/catalog?\n"},
+		{"delete service catalog -p shop", 1, "404 Not Found: service catalog in the project shop not found: did you mean service bank/prod/catalog?\n`meshwright get services` lists the names\n"},
 		{"rollback service test/catalog 1", 0, "created   service shop/test/catalog\n"},
 		{"rollback service test/catalog 5", 0, "unchanged service shop/test/catalog\n"},
 	} {
@@ -141,7 +144,7 @@ func TestResolverOfTenant(t *testing.T) {
 
 	checkLine(t, as("ann"), "__complete history service ", 0, "catalog\n:36\n")
 	checkLine(t, as("ann"), "__complete history -p ", 0, "bank\n:36\n")
-	checkLine(t, as("ann"), "history client frontend", 1, "there is no client frontend\n`meshwright get clients` lists the names.\n")
-	checkLine(t, as("ann"), "history service catalog -p shop", 1, "there is no service catalog in the project shop\nDid you mean service bank/prod/catalog?\n")
+	checkLine(t, as("ann"), "history client frontend", 1, "404 Not Found: client frontend not found\n`meshwright get clients` lists the names\n")
+	checkLine(t, as("ann"), "history service catalog -p shop", 1, "404 Not Found: service catalog in the project shop not found: did you mean service bank/prod/catalog?\n`meshwright get services` lists the names\n")
 	checkLine(t, as("ann"), "history service catalog", 0, varying.ReplaceAllString(mustRun(t, "", as("ann"), "history", "service", "bank/prod/catalog"), ""))
 }

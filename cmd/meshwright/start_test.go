@@ -165,7 +165,7 @@ func TestFailedStart(t *testing.T) {
 		{"install edge/shop-1 --cluster-configuration text", 2, "--cluster-configuration text: yaml: line 1: did not find expected ',' or '}'"},
 		{"install edge/shop-1 --once --server http://127.0.0.1:1", 3, "no answer from http://127.0.0.1:1: dial tcp 127.0.0.1:1: connect: connection refused\nStart a server with `meshwright server`, or name another one with --server or MESHWRIGHT_SERVER."},
 		{"install edge/shop-1 --once", 3, "read the ConfigMap default/meshwright-installer, which lists the installed objects: no answer from the Kubernetes API server 127.0.0.1:1: dial tcp 127.0.0.1:1: connect: connection refused"},
-		{"install edge/unknown --once", 1, "404 Not Found: the cluster edge/unknown does not exist\n(request id *)"},
+		{"install edge/unknown --once", 1, "404 Not Found: cluster edge/unknown not found\n(request id *)"},
 
 		{"recover --data-dir missing", 1, "recover missing: stat missing/raft.db: no such file or directory"},
 		{"recover --data-dir IN_USE", 1, "recover IN_USE: the data directory IN_USE is in use by another process: stop that one, or name another directory"},

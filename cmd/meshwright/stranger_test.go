@@ -86,7 +86,7 @@ func attackXDS(t *testing.T, config node.Config) {
 	get := func(path string) process.Response { return process.MustSend(t, client, "GET", url+path, "") }
 	protocols := func() (out []string) {
 		var status response.ClusterStatus
-		if err := json.Unmarshal([]byte(get("/v2/cluster-providers/edge/clusters/shop-1/status").Body), &status); err != nil {
+		if err := json.Unmarshal([]byte(get("/v2/status/clusters/edge/shop-1").Body), &status); err != nil {
 			t.Fatal(err)
 		}
 		for _, c := range status.Connections {

@@ -56,7 +56,8 @@ func TestValidateAgreesWithServer(t *testing.T) {
 		if want.Code != cli.ExitOK {
 			refused++
 			for _, m := range located.FindAllStringSubmatch(want.Stderr, -1) {
-				isOrphan := strings.Contains(m[2], " does not exist: ") && strings.Contains(got.Stdout, " is in none of the files")
+				lacksParent := strings.Contains(m[2], " does not exist: ") || strings.HasSuffix(m[2], "add a document of the kind Group")
+				isOrphan := lacksParent && strings.Contains(got.Stdout, " is in none of the files")
 				if !isOrphan && !regexp.MustCompile(regexp.QuoteMeta(m[1])+".*"+regexp.QuoteMeta(m[2])).MatchString(got.Stdout+got.Stderr) {
 					fail("validate lacks " + m[0])
 				}
@@ -131,8 +132,8 @@ func TestValidateExport(t *testing.T) {
 	}
 }
 
-// TestValidateSeveralTransactions checks files with more objects than one transaction takes.
-func TestValidateSeveralTransactions(t *testing.T) {
+// TestValidateManyObjects checks files with more than a thousand objects.
+func TestValidateManyObjects(t *testing.T) {
 	var files strings.Builder
 	for i := range 26 {
 		fmt.Fprintf(&files, "- {apiVersion: meshwright.io/v1, kind: Service, metadata: {name: s%d}, spec: {port: 80, clients: [", i)

@@ -91,8 +91,8 @@ func TestWait(t *testing.T) {
 	if got := <-start(group); got.Code != cli.ExitRefused || !strings.HasSuffix(got.Stderr, "group p/ca/v1/g is deleted: wait for it with --for=deleted\n") {
 		t.Errorf("in sync after the deletion: %+v", got)
 	}
-	for _, typo := range []string{group + "x", "/v2/cluster-providers/edge/clusters/x"} {
-		if got := <-start("--for=deleted", typo); got.Code != cli.ExitRefused || !strings.Contains(got.Stderr, "does not exist") {
+	for typo, want := range map[string]string{group + "x": "group p/ca/v1/gx does not exist", "/v2/cluster-providers/edge/clusters/x": "cluster edge/x not found"} {
+		if got := <-start("--for=deleted", typo); got.Code != cli.ExitRefused || !strings.Contains(got.Stderr, want) {
 			t.Errorf("%s: %+v", typo, got)
 		}
 	}

@@ -18,7 +18,6 @@ func TestApplyRefusesMalformed(t *testing.T) {
 		return Command{Kind: Acknowledge, Acknowledgments: []intent.ClusterStatus{c}}
 	}
 	for name, c := range map[string]Command{
-		"too many":         {Kind: Transact, Ops: slices.Repeat([]intent.Op{{Method: intent.Put, Path: p, Object: o}}, intent.MaxOps+1)},
 		"no path":          {Kind: Transact, Ops: []intent.Op{{Method: intent.Put, Object: o}}},
 		"alias path":       {Kind: Transact, Ops: []intent.Op{{Method: intent.Delete, Path: testGroup + "web/traffic-group-intent/t"}}},
 		"no method":        {Kind: Transact, Ops: []intent.Op{{Path: p, Object: o}}},
@@ -40,8 +39,8 @@ func TestApplyRefusesMalformed(t *testing.T) {
 			t.Errorf("%s: %+v, %v", name, r, err)
 		}
 	}
-	most := Command{Kind: Transact, ID: strings.Repeat("x", MaxIdempotencyKeyBytes), Ops: slices.Repeat([]intent.Op{{Method: intent.Put, Path: p, Object: o}}, intent.MaxOps)}
-	if next, _, err := Apply(state.New(), most); err != nil || next.Len(intent.KindCluster) != 1 {
-		t.Errorf("the largest command: %v", err)
+	large := Command{Kind: Transact, ID: strings.Repeat("x", MaxIdempotencyKeyBytes), Ops: slices.Repeat([]intent.Op{{Method: intent.Put, Path: p, Object: o}}, 3*intent.MaxOps)}
+	if next, _, err := Apply(state.New(), large); err != nil || next.Len(intent.KindCluster) != 1 {
+		t.Errorf("a large command with the longest ID: %v", err)
 	}
 }

@@ -44,18 +44,17 @@ func outsideCode(t *testing.T, plan string) string {
 func planWith(t *testing.T, text string, clusters int) (plan, failed string) {
 	t.Helper()
 	p := &response.Preview{Warnings: []string{"w" + text}, NeedsConfirmation: []string{text}}
-	m := markdownPlan{previews: []*response.Preview{p}}
 	for i := range clusters {
-		m.documents.WriteString("+" + text + "\n")
+		p.Documents = append(p.Documents, response.DocumentChange{Name: "cluster edge/a", After: text + "\n"})
 		p.Traffic = append(p.Traffic, response.CallChange{Effect: response.BecomesPossible, Text: text})
 		p.Objects = append(p.Objects, response.ObjectChange{Path: "/v2/cluster-providers/edge/clusters/a"})
 		p.Clusters = append(p.Clusters, response.ClusterDiff{Cluster: fmt.Sprint("edge/shop-", i), Removed: []response.ObjectRef{{Name: text}}})
 	}
 	var out, failure strings.Builder
-	if err := m.print(&out, nil); err != nil {
+	if err := printPlan(&out, p, nil); err != nil {
 		t.Fatal(err)
 	}
-	if m.print(&failure, errors.New("e"+text)) == nil {
+	if printPlan(&failure, nil, errors.New("e"+text)) == nil {
 		t.Fatal("the failure is lost")
 	}
 	return out.String(), failure.String()

@@ -45,8 +45,8 @@ func TestAccess(t *testing.T) {
 		call("GET", "/v2/status", "", ""),
 		call("PUT", clusterURL, cluster, token),
 		call("PUT", clusterURL, cluster, "", root),
-		call("GET", clusterURL+"/status", "", "", edge),
-		call("GET", strings.TrimSuffix(clusterURL, "a")+"b/status", "", "", edge),
+		call("GET", statusURL(clusterURL), "", "", edge),
+		call("GET", "/v2/status/clusters/edge/b", "", "", edge),
 		call("GET", "/v2/status", "", "", edge),
 		call("GET", "/metrics", "", token),
 	}
@@ -58,7 +58,7 @@ func TestAccess(t *testing.T) {
 		{Method: "GET", Path: "/v2/status", Status: 401},
 		{By: issuer.URL + "#alice", Method: "PUT", Path: clusterURL, Status: 403},
 		{By: "root", Method: "PUT", Path: clusterURL, Status: 201, Revision: 1, Changes: []string{"PUT " + clusterURL}},
-		{By: "spiffe://mesh.example/edge/edge/a", Method: "GET", Path: strings.TrimSuffix(clusterURL, "a") + "b/status", Status: 403},
+		{By: "spiffe://mesh.example/edge/edge/a", Method: "GET", Path: "/v2/status/clusters/edge/b", Status: 403},
 		{By: "spiffe://mesh.example/edge/edge/a", Method: "GET", Path: "/v2/status", Status: 403},
 	}, parseAudit(t, log.String())); diff != "" {
 		t.Errorf("audit events (-want +got):\n%s", diff)

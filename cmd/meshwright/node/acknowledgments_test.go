@@ -27,7 +27,7 @@ func TestAcknowledgmentsSurviveRestart(t *testing.T) {
 	istiod.Ack(istiod.Next())
 	istiod.Close() // The server has handled the acknowledgment when it ends the stream.
 	mustStop(t, n)
-	status, text := call(t, start(t, c), "GET", clusterURL+"/status", "")
+	status, text := call(t, start(t, c), "GET", statusURL(clusterURL), "")
 	var got struct {
 		Connectivity string
 		Types        []struct {
@@ -62,7 +62,7 @@ func TestInstallerReportSurvivesRestart(t *testing.T) {
 		t.Fatalf("%d %s", status, text)
 	}
 	mustStop(t, n)
-	status, text := call(t, start(t, c), "GET", clusterURL+"/status", "")
+	status, text := call(t, start(t, c), "GET", statusURL(clusterURL), "")
 	if want := `"failed":1,"objects":[{"kind":"Service","name":"s","message":"m"}]`; !strings.Contains(text, want) {
 		t.Errorf("%d %s: want %s", status, text, want)
 	}

@@ -166,11 +166,11 @@ func TestAgentProgram(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		waitForStatus(t, n, clusterURL, `"connectivity":"Connected"`)
+		waitForStatus(t, n, statusURL(clusterURL), `"connectivity":"Connected"`)
 		if err := r.Stop(); err != nil {
 			t.Error(err)
 		}
-		waitForStatus(t, n, clusterURL, `"connectivity":"Disconnected"`)
+		waitForStatus(t, n, statusURL(clusterURL), `"connectivity":"Disconnected"`)
 		rc.Token = ""
 	}
 }
@@ -201,14 +201,14 @@ func TestRefusedStream(t *testing.T) {
 		return a
 	}
 	first := startAgent(joinToken(t, n))
-	waitForStatus(t, n, clusterURL, `"connectivity":"Connected"`)
+	waitForStatus(t, n, statusURL(clusterURL), `"connectivity":"Connected"`)
 	startAgent(added.Token)
-	waitForStatus(t, n, other, "the hub refuses its agent: this node has reached its limit of streams")
+	waitForStatus(t, n, statusURL(other), "the hub refuses its agent: this node has reached its limit of streams")
 	if err := first.Stop(); err != nil {
 		t.Fatal(err)
 	}
 	wait.True(t, "the status has no refusal", func() bool {
-		return !strings.Contains(mustCall(t, n, 200, "GET", other+"/status", ""), "limit of streams")
+		return !strings.Contains(mustCall(t, n, 200, "GET", statusURL(other), ""), "limit of streams")
 	})
 }
 
@@ -235,7 +235,7 @@ func TestAgentOfSeveralHubs(t *testing.T) {
 		t.Fatalf("the agents got %s, want one of them to join", all)
 	}
 	for _, n := range nodes {
-		waitForStatus(t, n, clusterURL, "the hub refuses its agent: the join token was used at ")
+		waitForStatus(t, n, statusURL(clusterURL), "the hub refuses its agent: the join token was used at ")
 	}
 	stream, answer := winner.subscribe(nodes[2])
 	if answer != "OK" {
@@ -286,9 +286,9 @@ func TestAgentReport(t *testing.T) {
 	}
 	mustStop(t, n)
 	n = start(t, c)
-	waitForStatus(t, n, clusterURL, "The agent's clock is 90 days behind the hub's")
+	waitForStatus(t, n, statusURL(clusterURL), "The agent's clock is 90 days behind the hub's")
 	var status struct{ Agent *intent.AgentReport }
-	mustGet(t, n, clusterURL+"/status", &status)
+	mustGet(t, n, statusURL(clusterURL), &status)
 	want := &intent.AgentReport{
 		Version: "1.4.0", Istiods: []intent.Istiod{{Name: "10.0.0.7:15014", Version: "1.29.6", Proxies: 9, SyncedProxies: 8}}, Objects: 40, Used: 15,
 		HeldBack: strings.Repeat("x", 300), ClockSkewSeconds: -90 * 86400,

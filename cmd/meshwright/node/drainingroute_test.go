@@ -107,7 +107,7 @@ func TestRoutesStayForOfflineCaller(t *testing.T) {
 		t.Helper()
 		wait.Until(t, "the configuration of cluster "+cluster, func() error {
 			var status response.ClusterStatus
-			mustGet(t, n, "/v2/cluster-providers/edge/clusters/"+cluster+"/status", &status)
+			mustGet(t, n, "/v2/status/clusters/edge/"+cluster, &status)
 			if diff := cmp.Diff(want, istiods[cluster].describe()); diff != "" || status.State != response.StateInSync {
 				return errors.New(string(status.State) + diff)
 			}
@@ -116,7 +116,7 @@ func TestRoutesStayForOfflineCaller(t *testing.T) {
 	}
 	warningsOf := func(path string) (messages []string) {
 		var status struct{ Warnings []response.IntentProblem }
-		mustGet(t, n, path+"/status", &status)
+		mustGet(t, n, statusURL(path), &status)
 		for _, w := range status.Warnings {
 			messages = append(messages, regexp.MustCompile(`\d{4}-\S+Z`).ReplaceAllString(w.Message, "TIME"))
 		}
@@ -152,7 +152,7 @@ func TestRoutesStayForOfflineCaller(t *testing.T) {
 	n.writeAcknowledgments(t.Context())
 	mustCall(t, n, 204, "DELETE", serviceURL+"/clients/batch", "")
 	var revocation response.IntentStatus
-	mustGet(t, n, serviceURL+"/clients/batch/status", &revocation)
+	mustGet(t, n, statusURL(serviceURL+"/clients/batch"), &revocation)
 	if !slices.ContainsFunc(revocation.Clusters, func(d response.IntentDelivery) bool { return d.Cluster == "edge/a" && len(d.StillInForce) == 1 }) {
 		t.Errorf("the status of the revocation does not say that the former server lacks it: %+v", revocation.Clusters)
 	}

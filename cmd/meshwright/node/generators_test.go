@@ -18,7 +18,9 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/generatorpb"
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/testing/process"
@@ -92,10 +94,13 @@ func (g *testGenerator) register(t *testing.T, n *Node, url string, priority int
 	}
 }
 
+// statusURL returns the URL path of the status of the object at path.
+func statusURL(path string) string { return document.URLPath("status", intent.Path(path)) }
+
 // waitForStatus waits until a status has a text.
 func waitForStatus(t *testing.T, n *Node, url, want string) {
 	t.Helper()
-	wait.ForText(t, time.Minute, want, func() string { return mustCall(t, n, 200, "GET", url+"/status", "") })
+	wait.ForText(t, time.Minute, want, func() string { return mustCall(t, n, 200, "GET", url, "") })
 }
 
 // TestGenerator follows the objects of an external generator from its registration to its
@@ -124,7 +129,7 @@ func TestGenerator(t *testing.T) {
 	if want := `"meshwright.io/intents":"` + generatorURL + `"`; !strings.Contains(strings.ReplaceAll(bundle, " ", ""), want) {
 		t.Errorf("the bundle lacks %s: %s", want, bundle)
 	}
-	waitForStatus(t, n, generatorURL, `"state":"InSync"`)
+	waitForStatus(t, n, statusURL(generatorURL), `"state":"InSync"`)
 
 	// A change of an intent is a question, and the answer may differ.
 	answer := entries("one", "two")
@@ -176,16 +181,16 @@ func TestGeneratorNotAnswered(t *testing.T) {
 	})
 	g.register(t, n, generatorURL, 1, `,"timeout":"1m"`)
 	const pending = `"clusters":[{"cluster":"edge/a","state":"Pending","message":"the generator has not answered yet","objects":[],"problems":[]}]`
-	if got := mustCall(t, n, 200, "GET", generatorURL+"/status", ""); !strings.Contains(got, pending) {
+	if got := mustCall(t, n, 200, "GET", statusURL(generatorURL), ""); !strings.Contains(got, pending) {
 		t.Errorf("the status before the first answer is %s", got)
 	}
 	close(fail)
-	waitForStatus(t, n, "/v2", `"needsAttention":[{"cluster":"edge/a","state":"Incomplete","message":"it has 1 generation problem"`)
+	waitForStatus(t, n, "/v2/status", `"needsAttention":[{"cluster":"edge/a","state":"Incomplete","message":"it has 1 generation problem"`)
 	empty := entries()
 	g.answer.Store(&empty)
-	waitForStatus(t, n, generatorURL, `"clusters":[]`)
-	mustCall(t, n, 200, "GET", generatorURL+"/status?wait=true", "") // as `meshwright wait` asks
-	waitForStatus(t, n, "/v2", `"needsAttention":[]`)
+	waitForStatus(t, n, statusURL(generatorURL), `"clusters":[]`)
+	mustCall(t, n, 200, "GET", statusURL(generatorURL)+"?wait=true", "") // as `meshwright wait` asks
+	waitForStatus(t, n, "/v2/status", `"needsAttention":[]`)
 }
 
 // TestFailingGenerator checks that a cluster keeps a generator's last objects, whatever the
@@ -235,19 +240,19 @@ func TestFailingGenerator(t *testing.T) {
 	} {
 		g.answer.Store(&test.answer)
 		change()
-		waitForStatus(t, n, generatorURL, test.want)
-		waitForStatus(t, n, clusterURL, test.want)
+		waitForStatus(t, n, statusURL(generatorURL), test.want)
+		waitForStatus(t, n, statusURL(clusterURL), test.want)
 	}
-	if text := mustCall(t, n, 200, "GET", generatorURL+"/status", ""); !strings.Contains(text, `"state":"Incomplete"`) || !strings.Contains(text, `"name":"one"`) {
+	if text := mustCall(t, n, 200, "GET", statusURL(generatorURL), ""); !strings.Contains(text, `"state":"Incomplete"`) || !strings.Contains(text, `"name":"one"`) {
 		t.Errorf("the status does not have the failure and the last object: %s", text)
 	}
 	g.server.Stop()
 	change()
-	waitForStatus(t, n, clusterURL, "it can't be reached")
+	waitForStatus(t, n, statusURL(clusterURL), "it can't be reached")
 	startGenerator(t, g.port, entries("two"))
 	istiod.waitFor("own", "own", "two") // the first change since the failures began
 	// The failure is cleared after the objects are stored, so the istiod may get them first.
-	waitForStatus(t, n, clusterURL, `"problems":[]`)
+	waitForStatus(t, n, statusURL(clusterURL), `"problems":[]`)
 }
 
 // TestOwnershipOfGeneratedObjects checks that an object belongs to the intent that claims it,
@@ -257,16 +262,16 @@ func TestOwnershipOfGeneratedObjects(t *testing.T) {
 	const second = "/v2/generators/second"
 	startGenerator(t, 0, entries("own", "shared", "one")).register(t, n, generatorURL, 5, "")
 	istiod.waitFor("own", "one", "own", "shared")
-	waitForStatus(t, n, generatorURL, "its ServiceEntry shop/own is left out, because that belongs to istioresource")
+	waitForStatus(t, n, statusURL(generatorURL), "its ServiceEntry shop/own is left out, because that belongs to istioresource")
 
 	startGenerator(t, 0, entries("shared", "two")).register(t, n, second, 6, "")
 	istiod.waitFor("own", "one", "own", "shared", "two")
-	waitForStatus(t, n, second, "its ServiceEntry shop/shared is left out, because that belongs to generator limits")
+	waitForStatus(t, n, statusURL(second), "its ServiceEntry shop/shared is left out, because that belongs to generator limits")
 	mustCall(t, n, 204, "DELETE", generatorURL, "")
 	istiod.waitFor("own", "own", "shared", "two")
 
 	putEntry(t, n, "two") // an intent takes the place of a generated object
-	waitForStatus(t, n, second, "its ServiceEntry shop/two is left out")
+	waitForStatus(t, n, statusURL(second), "its ServiceEntry shop/two is left out")
 	mustCall(t, n, 204, "DELETE", tgURL+"/istio-resources/own", "")
 	istiod.waitFor("two", "shared", "two")
 }
@@ -295,7 +300,7 @@ func TestGeneratorAfterLeaderChange(t *testing.T) {
 	g.server.Stop()
 	mustCall(t, rest[0], 200, "PUT", clusterURL, `{"metadata":{"name":"a"},"spec":{"authorities":["127.0.0.1"],"region":"r"}}`)
 	for _, n := range rest {
-		waitForStatus(t, n, clusterURL, "it can't be reached")
+		waitForStatus(t, n, statusURL(clusterURL), "it can't be reached")
 	}
 }
 
@@ -308,7 +313,7 @@ func TestGeneratorOverTLS(t *testing.T) {
 		Certificates: []tls.Certificate{authority.ServerCertificate()}, ClientAuth: tls.RequireAndVerifyClientCert, ClientCAs: authority.Pool,
 	})))
 	g.register(t, n, generatorURL, 1, `,"tls":{}`)
-	waitForStatus(t, n, generatorURL, "the TLS handshake with it failed: tls: failed to verify certificate: x509:")
+	waitForStatus(t, n, statusURL(generatorURL), "the TLS handshake with it failed: tls: failed to verify certificate: x509:")
 	certificate, key := authority.WriteFiles(authority.ClientCertificate(&x509.Certificate{}))
 	g.register(t, n, generatorURL, 1, fmt.Sprintf(`,"tls":{"caCertificate":%q,"clientCertificate":%q,"clientPrivateKey":%q}`,
 		inBase64(t, authority.CAFile), inBase64(t, certificate), inBase64(t, key)))

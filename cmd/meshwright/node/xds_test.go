@@ -73,7 +73,7 @@ func TestIstiodMovesBetweenNodes(t *testing.T) {
 		Connections  []struct{ Member string }
 	}
 	for _, n := range nodes {
-		mustGet(t, n, clusterURL+"/status", &status)
+		mustGet(t, n, statusURL(clusterURL), &status)
 		seen := map[string]int{}
 		for _, c := range status.Connections {
 			seen[c.Member]++

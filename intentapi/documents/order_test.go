@@ -1,4 +1,4 @@
-package intentcmd
+package documents
 
 import (
 	"testing"
@@ -6,18 +6,18 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/intentapi/documents"
 )
 
 func TestSortParentsFirst(t *testing.T) {
 	const group = "/v2/projects/p/composite-apps/ca/v1/deployment-intent-groups/g"
 	const clusters = "/v2/cluster-providers/edge/clusters"
-	var docs []documents.Document
+	var docs []Document
 	for _, p := range []intent.Path{group + "/traffic-group-intents/b", group, clusters + "/z", group + "/traffic-group-intents/a", clusters + "/y"} {
-		docs = append(docs, documents.Document{Path: p})
+		docs = append(docs, Document{Path: p})
 	}
+	SortParentsFirst(docs)
 	var got []intent.Path
-	for _, d := range sortParentsFirst(docs) {
+	for _, d := range docs {
 		got = append(got, d.Path)
 	}
 	want := []intent.Path{clusters + "/z", clusters + "/y", group, group + "/traffic-group-intents/b", group + "/traffic-group-intents/a"}
