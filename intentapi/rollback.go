@@ -43,6 +43,7 @@ func rollBack(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
+	options.RoleFor = nil // the role for p covers its children, and the state that the history has for them
 
 	done, err := r.commitDocuments(func(st *state.State) (rules.Command, error) {
 		if err := r.checkDocumentVersion(st, p); err != nil {
