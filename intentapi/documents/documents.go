@@ -151,7 +151,7 @@ func (d *parser) reject(place Place, pointer, message string) {
 func (d *parser) add(place Place) {
 	fields, err := decodeFields(place.node)
 	switch {
-	case err != nil || !d.spend(fields):
+	case err != nil || !d.spend(place.node): // the node includes the aliases in ignored and overridden fields
 	case fields["anchor"] == nil && (fields["apiVersion"] != nil || fields["kind"] != nil):
 		err = d.addShort(place, fields)
 	default:

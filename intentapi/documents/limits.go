@@ -2,9 +2,12 @@ package documents
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"net/http"
 	"slices"
+
+	"go.yaml.in/yaml/v3"
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/problem"
@@ -52,12 +55,19 @@ func (l Limits) checkSyntax(files []document.File) error {
 	return nil
 }
 
-// spend subtracts the size of a JSON value from the bytes that are left. It returns false as soon as they are used up.
+// spend subtracts the size of a JSON value, or of a YAML node without cycles, from the bytes that are left.
+// It returns false as soon as they are used up.
 func (d *parser) spend(value any) bool {
 	d.left -= valueBytes
 	switch value := value.(type) {
 	case string:
 		d.left -= int64(len(value))
+	case *yaml.Node:
+		value = cmp.Or(value.Alias, value)
+		d.left -= int64(len(value.Value))
+		if slices.ContainsFunc(value.Content, func(child *yaml.Node) bool { return !d.spend(child) }) {
+			return false
+		}
 	case []any:
 		if slices.ContainsFunc(value, func(item any) bool { return !d.spend(item) }) {
 			return false

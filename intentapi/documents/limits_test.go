@@ -1,0 +1,39 @@
+package documents
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+func TestLimits(t *testing.T) {
+	limits := Limits{Bytes: 1 << 16, Objects: 100}
+	exceeded := describe(limits.Exceeded())
+	// groups returns a list of documents. The first one defines an anchor of 10 kB, and the others have some fields.
+	groups := func(n int, fields string) string {
+		text := "- {anchor: " + group + ", spec: &large {a: " + strings.Repeat("x", 10_000) + "}}\n"
+		for i := 1; i < n; i++ {
+			text += fmt.Sprintf("- {anchor: %s%d, %s}\n", group, i, fields)
+		}
+		return text
+	}
+	bomb := "a0: &a0 [x, x]\n"
+	for i := range 40 {
+		bomb += fmt.Sprintf("a%d: &a%[1]d [*a%[2]d, *a%[2]d]\n", i+1, i)
+	}
+
+	for name, c := range map[string]struct{ text, want string }{
+		"as many objects as allowed": {groups(100, ""), ""},
+		"too many objects":           {groups(101, ""), exceeded},
+		"too many values":            {strings.Repeat("[", 10_000), exceeded},
+		"a few aliases":              {groups(10, "spec: *large"), ""},
+		"too many aliases":           {groups(50, "spec: *large"), exceeded},
+		"aliases in ignored fields":  {groups(50, "status: *large"), exceeded},
+		"overridden aliases":         {groups(50, "spec: {a: b, <<: *large}"), exceeded},
+		"nested aliases":             {bomb, "the documents are invalid [in.yaml:1 (document 1): is too large]"},
+	} {
+		if _, err := parseText(c.text, limits); describe(err) != c.want {
+			t.Errorf("%s: got %q, want %q", name, describe(err), c.want)
+		}
+	}
+}
