@@ -2,6 +2,7 @@ package access
 
 import (
 	"crypto/x509"
+	"fmt"
 	"reflect"
 	"slices"
 	"time"
@@ -70,8 +71,13 @@ func (i *Identity) Roles(st *state.State) []intent.RoleBindingSpec {
 // takes some roles. It is nil when the identity has them whatever the store says.
 func (i *Identity) Authorization(required ...intent.RoleRequirement) *state.Authorization {
 	var left []intent.RoleRequirement
+	isListed := map[string]bool{}
 	for _, q := range required {
-		if !i.hasOwnRole(q) && !slices.ContainsFunc(left, func(r intent.RoleRequirement) bool { return reflect.DeepEqual(q, r) }) {
+		if i.hasOwnRole(q) {
+			continue
+		}
+		if key := fmt.Sprintf("%q %q %q", q.Roles, q.Project, q.Cluster); !isListed[key] {
+			isListed[key] = true
 			left = append(left, q)
 		}
 	}
