@@ -11,7 +11,7 @@ import (
 // pruneChildren appends operations that delete the children of replaced objects, unless they are written too. The deletions
 // need no other role than the write of their root.
 func pruneChildren(_ context.Context, w *write) error {
-	if len(w.Replaced) == 0 {
+	if len(w.Replaced) == 0 || len(w.command.Ops) == 0 { // a repeated request has no operations
 		return nil
 	}
 	cascades := map[intent.Path]bool{} // contains the paths of all operations
