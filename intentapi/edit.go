@@ -70,9 +70,11 @@ func (r *request) editDocument(body any, edit editFunc) (*rest.Response, error) 
 			return command, err
 		}
 		objects, isChanged, err := r.compareEdit(st, p, edit)
-		if staged := withRollouts(st, p); err == nil && staged != st && r.Route.Method == http.MethodPatch {
-			// A patch that a rollout already satisfies is left to the rollout, and a patch that reverts it is written.
-			_, isChanged, err = r.compareEdit(staged, p, edit)
+		var stagedObjects []documents.Document
+		staged, changesRollout := withRollouts(st, p), isChanged
+		if err == nil && staged != st && r.Route.Method == http.MethodPatch {
+			stagedObjects, changesRollout, err = r.compareEdit(staged, p, edit)
+			maps.Copy(isChanged, changesRollout) // a patch that reverts a rollout is written
 		}
 		if err != nil {
 			return command, err
@@ -85,7 +87,12 @@ func (r *request) editDocument(body any, edit editFunc) (*rest.Response, error) 
 
 		command, err = change.Operations(st)
 		sources = change.written
-		for _, d := range objects {
+		for i, op := range command.Ops {
+			if o := staged.Get(op.Path); o != nil && !changesRollout[op.Path] {
+				command.Ops[i].Object = o // the rollout already satisfies the patch, and keeps the object
+			}
+		}
+		for _, d := range slices.Concat(objects, stagedObjects) {
 			delete(isChanged, d.Path)
 		}
 		for _, removed := range slices.Backward(slices.Sorted(maps.Keys(isChanged))) {
