@@ -42,11 +42,15 @@ func applyDocuments(r *request) (*rest.Response, error) {
 	options.Replaced = change.replaced()
 	done, err := r.commitDocuments(func(st *state.State) (rules.Command, error) {
 		command, err := change.Operations(st)
-		if prune {
-			deletions, kept := pruneSet(st, change, r.canExport)
-			command.Ops, change.Warnings = append(command.Ops, deletions...), append(change.Warnings, kept...)
+		if err != nil || !prune {
+			return command, err
 		}
-		return command, err
+		deletions, kept := pruneSet(st, change, r.canExport)
+		for _, e := range deletions {
+			command.Ops = append(command.Ops, e.op)
+		}
+		change.Warnings = append(change.Warnings, kept...)
+		return command, r.authorizeEntries(deletions)
 	}, options)
 	if _, err := change.Locate(err); err != nil {
 		return nil, err
@@ -102,6 +106,9 @@ func (r *request) deleteObjects(docs documents.Documents, options pipeline.Optio
 	var entries []changeEntry
 	isListed := map[intent.Path]bool{}
 	for _, d := range docs.Objects {
+		if !slices.Contains(intent.Kinds, d.Path.Kind()) {
+			return nil, problem.New(http.StatusBadRequest, "the documents are invalid", d.Place.Violation("", document.Name(d.Path)+" can't be deleted"))
+		}
 		// Parts are deleted with their object. An implied traffic group may contain other intents, unless its group is deleted too.
 		isKept := d.Part != "" || d.IsImplied && !isListed[d.Path.Parent()]
 		if !isKept && !isListed[d.Path] {

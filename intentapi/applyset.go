@@ -49,9 +49,9 @@ func checkSetOwnership(st *state.State, written []*documents.Document, set strin
 	return nil
 }
 
-// pruneSet returns operations that delete the members of a change's set which it does not describe. Objects that only
+// pruneSet returns entries that delete the members of a change's set which it does not describe. Objects that only
 // a rollout contains count too. A member stays if it contains an object that stays, and a warning says so.
-func pruneSet(st *state.State, c *ChangeSet, canRead func(intent.Path) bool) (ops []intent.Op, warnings []string) {
+func pruneSet(st *state.State, c *ChangeSet, canRead func(intent.Path) bool) (deletions []changeEntry, warnings []string) {
 	pending := pendingObjects(st)
 	isDescribed, isReplaced := map[intent.Path]bool{}, map[intent.Path]bool{}
 	for _, e := range c.entries {
@@ -85,7 +85,7 @@ func pruneSet(st *state.State, c *ChangeSet, canRead func(intent.Path) bool) (op
 		case !isCandidate[p] && p.Kind() == intent.KindGeneratorResult:
 			continue // it is deleted with its generator
 		case isCandidate[p] && keptFor[p] == "":
-			ops = append(ops, intent.Op{Method: intent.Delete, Path: p, Prune: true})
+			deletions = append(deletions, changeEntry{Document: &documents.Document{Path: p}, op: intent.Op{Method: intent.Delete, Path: p, Prune: true}})
 			continue
 		case isCandidate[p]:
 			warnings = append(warnings, fmt.Sprintf("%s is not pruned, because it still contains %s", document.Name(p), document.Name(keptFor[p])))
@@ -94,5 +94,5 @@ func pruneSet(st *state.State, c *ChangeSet, canRead func(intent.Path) bool) (op
 			keptFor[above] = cmp.Or(keptFor[above], p)
 		}
 	}
-	return ops, warnings
+	return deletions, warnings
 }
