@@ -2,20 +2,35 @@ package documents
 
 import (
 	"encoding/json"
+	"fmt"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/problem"
 )
 
 const group = "/v2/projects/p/composite-apps/ca/v1/deployment-intent-groups/g"
 
+func parseText(text string, limits Limits) (Documents, error) {
+	return Parse([]document.File{{Name: "in.yaml", Data: []byte(text)}}, limits)
+}
+
+// describe returns an error with its violations, or "" for nil.
+func describe(err error) string {
+	if err == nil {
+		return ""
+	}
+	return fmt.Sprint(err, problem.From(err).Errors)
+}
+
 // parse parses one file.
 func parse(t *testing.T, text string) Documents {
 	t.Helper()
-	docs, err := parseFiles([]file{{name: "in.yaml", data: []byte(text)}})
+	docs, err := parseText(text, TenantLimits)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -45,13 +60,11 @@ func TestDocuments(t *testing.T) {
 		text string
 		want []plainDocument
 	}{
-		"collection":      {"anchor: /v2/cluster-providers/edge/clusters\nmetadata: {name: c1}\nspec: {}\n", []plainDocument{empty}},
-		"without /v2":     {"anchor: cluster-providers/edge/clusters\nmetadata: {name: c1}\n", []plainDocument{empty}},
-		"item":            {"anchor: /v2/cluster-providers/edge/clusters/c1\n", []plainDocument{empty}},
-		"item with name":  {"anchor: /v2/cluster-providers/edge/clusters/c1/\nmetadata: {name: c1}\n", []plainDocument{empty}},
-		"JSON with tabs":  {"{\"anchor\": \"/v2/cluster-providers/edge/clusters/c1\",\n\t\"spec\": {}}", []plainDocument{empty}},
-		"empty documents": {"---\n---\n# nothing\n---\n", nil},
-		"empty file":      {"", nil},
+		"collection":     {"anchor: /v2/cluster-providers/edge/clusters\nmetadata: {name: c1}\nspec: {}\n", []plainDocument{empty}},
+		"without /v2":    {"anchor: cluster-providers/edge/clusters\nmetadata: {name: c1}\n", []plainDocument{empty}},
+		"item":           {"anchor: /v2/cluster-providers/edge/clusters/c1\n", []plainDocument{empty}},
+		"item with name": {"anchor: /v2/cluster-providers/edge/clusters/c1/\nmetadata: {name: c1}\n", []plainDocument{empty}},
+		"JSON with tabs": {"{\"anchor\": \"/v2/cluster-providers/edge/clusters/c1\",\n\t\"spec\": {}}", []plainDocument{empty}},
 		"stream": {
 			"# first\n---\nanchor: " + group + "\n---\nanchor: " + group + "/traffic-group-intent/tg\n",
 			[]plainDocument{
@@ -62,8 +75,8 @@ func TestDocuments(t *testing.T) {
 		"list": {
 			"- anchor: " + group + "\n- anchor: /v2/cluster-providers/edge/clusters/c1\n",
 			[]plainDocument{
-				{Put, group, `{"metadata":{"name":"g"},"spec":{}}`, "in.yaml:1 (document 1)"},
 				{Put, cluster, `{"metadata":{"name":"c1"},"spec":{}}`, "in.yaml:2 (document 2)"},
+				{Put, group, `{"metadata":{"name":"g"},"spec":{}}`, "in.yaml:1 (document 1)"},
 			},
 		},
 		"List as kubectl prints it": {
@@ -89,6 +102,8 @@ func TestDocuments(t *testing.T) {
 
 func TestInvalidDocuments(t *testing.T) {
 	for name, c := range map[string]struct{ text, want string }{
+		"only comments":  {"---\n---\n# nothing\n---\n", "the input contains no document"},
+		"empty file":     {"", "the input contains no document"},
 		"no YAML":        {"a: [", "in.yaml: "},
 		"scalar":         {"hello\n", "in.yaml:1 (document 1): is not an object"},
 		"unknown field":  {"anchor: " + group + "\nstat: {}\n", `in.yaml:1 (document 1): unknown field "stat"`},
@@ -109,9 +124,9 @@ func TestInvalidDocuments(t *testing.T) {
 		"all are named":  {"anchor: a\n---\nanchor: b\n", "in.yaml:3 (document 2)"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			_, err := parseFiles([]file{{name: "in.yaml", data: []byte(c.text)}})
-			if err == nil || !strings.Contains(err.Error(), c.want) {
-				t.Errorf("got %v, want %q", err, c.want)
+			_, err := parseText(c.text, TenantLimits)
+			if got := describe(err); !strings.Contains(got, c.want) {
+				t.Errorf("got %v, want %q", got, c.want)
 			}
 		})
 	}
@@ -120,15 +135,15 @@ func TestInvalidDocuments(t *testing.T) {
 func TestLocateField(t *testing.T) {
 	d := parse(t, "anchor: "+group+"\nmetadata:\n  name: g\nspec:\n  ports:\n    - port: 1\n    - port: 2\n      a/b: 3\n").Objects[0]
 	for pointer, want := range map[string]string{
-		"/spec/ports/1/port":   "in.yaml:7 (document 1)",
-		"/spec/ports/1/a~1b":   "in.yaml:8 (document 1)",
-		"/spec/ports/1/absent": "in.yaml:7 (document 1)",
-		"/spec/absent":         "in.yaml:4 (document 1)",
-		"/metadata/name":       "in.yaml:3 (document 1)",
+		"/spec/ports/1/port":   "in.yaml:7 (document 1): spec.ports[1].port",
+		"/spec/ports/1/a~1b":   "in.yaml:8 (document 1): spec.ports[1].a/b",
+		"/spec/ports/1/absent": "in.yaml:7 (document 1): spec.ports[1].absent",
+		"/spec/absent":         "in.yaml:4 (document 1): spec.absent",
+		"/metadata/name":       "in.yaml:3 (document 1): metadata.name",
 		"":                     "in.yaml:1 (document 1)",
 	} {
-		if got, own := d.Place.Locate(pointer); got != want || own != pointer {
-			t.Errorf("%s: %s %s, want %s", pointer, got, own, want)
+		if got := d.Place.Violation(pointer, "").String(); got != want {
+			t.Errorf("%s: %s, want %s", pointer, got, want)
 		}
 	}
 }
@@ -157,7 +172,7 @@ spec:
 	if diff := cmp.Diff(want, withoutYAML(objects)); diff != "" {
 		t.Error(diff)
 	}
-	if place, _ := objects[1].Place.Locate("/spec/resource/metadata/name"); place != "in.yaml:13 (document 1)" {
+	if place := objects[1].Place.Violation("/spec/resource/metadata/name", "").Position.String(); place != "in.yaml:13 (document 1)" {
 		t.Errorf("the name of the second object is at %s", place)
 	}
 }
@@ -171,7 +186,7 @@ func FuzzDocuments(f *testing.F) {
 	f.Add("a: &a [*a]\n")
 	f.Add("{\"anchor\":\t\"/v2\"}")
 	f.Fuzz(func(t *testing.T, text string) {
-		docs, err := parseFiles([]file{{name: "f", data: []byte(text)}})
+		docs, err := parseText(text, TenantLimits)
 		if err != nil {
 			return
 		}
@@ -189,7 +204,7 @@ func FuzzDocuments(f *testing.F) {
 			if d.Part == "" && body.Metadata.Name != path.Name() {
 				t.Errorf("name %q of %s", body.Metadata.Name, path)
 			}
-			d.Place.Locate("/spec/a/0")
+			d.Place.Violation("/spec/a/0", "")
 		}
 	})
 }

@@ -5,8 +5,6 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
-
-	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
 const emcoGroup = "projects/p/composite-apps/ca/v1/deployment-intent-groups"
@@ -24,11 +22,11 @@ func TestEMCODocuments(t *testing.T) {
 		"version: emco/v2\nresourceContext: {anchor: projects}\nmetadata: {name: p}\n",
 	}, "---\n"))
 	want := []plainDocument{
+		{CreateIfAbsent, "/v2/cluster-providers/p/clusters/c", `{"metadata":{"name":"c"},"spec":{}}`, "in.yaml:10 (document 3)"},
+		{Put, group, `{"metadata":{"name":"g"},"spec":{"namespace":"n"}}`, "in.yaml:20 (document 5)"},
 		{Put, group + "/traffic-group-intents/tg", `{"metadata":{"name":"tg"},"spec":{}}`, "in.yaml:1 (document 1)"},
 		{Put, group + "/traffic-group-intents/tg/inbound-intents/in", `{"metadata":{"name":"in"},"spec":{"port":"80"}}`, "in.yaml:5 (document 2)"},
-		{CreateIfAbsent, "/v2/cluster-providers/p/clusters/c", `{"metadata":{"name":"c"},"spec":{}}`, "in.yaml:10 (document 3)"},
 		{PostPart, "/v2/cluster-providers/p/clusters/c", `{"metadata":{"name":"kv"},"spec":{"kv":[{"istioIngressGatewayAddress":"192.0.2.1"},{"istioIngressGatewayPort":"15443"}]}}`, "in.yaml:15 (document 4)"},
-		{Put, group, `{"metadata":{"name":"g"},"spec":{"namespace":"n"}}`, "in.yaml:20 (document 5)"},
 		{PutPart, "/v2/cluster-providers/p/clusters/c", `{"clusterLabel":"edge"}`, "in.yaml:25 (document 6)"},
 		{PutPart, group, `{"metadata":{"name":"a"},"spec":{"app":"x"}}`, "in.yaml:29 (document 7)"},
 	}
@@ -70,30 +68,10 @@ func TestInvalidEMCODocuments(t *testing.T) {
 		"kv no pair":   {"version: emco/v2\nresourceContext: {anchor: cluster-providers/p/clusters/c/kv-pairs}\nspec: {kv: [1]}\n", "spec.kv[0] must be a pair"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			_, err := parseFiles([]file{{name: "in.yaml", data: []byte(c.text)}})
-			if err == nil || !strings.Contains(err.Error(), c.want) {
-				t.Errorf("got %v, want %q", err, c.want)
+			_, err := parseText(c.text, TenantLimits)
+			if got := describe(err); !strings.Contains(got, c.want) {
+				t.Errorf("got %v, want %q", got, c.want)
 			}
 		})
-	}
-}
-
-// TestValues fills in the placeholders of a file, as EMCO's examples have them.
-func TestValues(t *testing.T) {
-	dir := t.TempDir()
-	values := dir + "/values.yaml"
-	testfile.Write(t, values, "Project: p\nApps: [a, b]\nPort: 1000000\n")
-	in := []file{{name: "in.yaml", data: []byte("{{ range .Apps }}{{ $.Project }}/{{ . }} {{ end }}{{ if .Absent }}x{{ end }}{{ .Port }}")}}
-	got, err := executeTemplates(in, values)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if want := "p/a p/b 1000000"; string(got[0].data) != want {
-		t.Errorf("%q, want %q", got[0].data, want)
-	}
-	for _, bad := range []string{"{{ .Absent }}", "{{ .Project"} {
-		if _, err := executeTemplates([]file{{name: "in.yaml", data: []byte(bad)}}, values); err == nil {
-			t.Errorf("%s: no error", bad)
-		}
 	}
 }
