@@ -31,7 +31,7 @@ func TestAccept(t *testing.T) {
 	if _, err := rules.Commit(t.Context(), s.store, rules.Command{Kind: rules.Acknowledge, Acknowledgments: reports}); err != nil {
 		t.Fatal(err)
 	}
-	agent := s.must(200, "GET", clustersPath+"/shop-0/status", "").decoded(t).(map[string]any)["agent"].(map[string]any)
+	agent := s.must(200, "GET", shortPath("status", clustersPath+"/shop-0"), "").decoded(t).(map[string]any)["agent"].(map[string]any)
 	diff(t, "the hold", parse(t, `{"timeline":"`+line+`","created":0,"replaced":0,"deleted":1,"objects":[{"effect":"deleted","kind":"Gateway","namespace":"shop","name":"web"}]}`), agent["hold"])
 
 	for query, want := range map[string]string{

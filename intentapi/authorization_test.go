@@ -14,6 +14,7 @@ import (
 
 	"github.com/go-jose/go-jose/v4"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/internal/access"
@@ -317,6 +318,33 @@ func TestRoles(t *testing.T) {
 	golden.Check(t, file, table.String())
 }
 
+// TestShortPathRoles checks that a short path requires the same roles as EMCO's path of the object, for each kind.
+func TestShortPathRoles(t *testing.T) {
+	s, issuer := startWithAccess(t)
+	for _, name := range callers {
+		caller := s.withToken(issuer.Token(name))
+		isAllowed := func(method, path, body string) bool { return caller.status(method, path, body) != http.StatusForbidden }
+		for _, kind := range intent.Kinds {
+			path, _ := s.openapi.example(nil, kind.Template(), "get")
+			mayRead, mayWrite := isAllowed("GET", path, ""), isAllowed("PUT", path+"?dryRun=true", "[]")
+			isOfCluster := strings.HasPrefix(name, "installer") || strings.HasPrefix(name, "edge")
+			for request, want := range map[[3]string]bool{
+				{"GET", shortPath("status", path)}:                                        mayRead,
+				{"GET", shortPath("history", path)}:                                       mayRead,
+				{"GET", shortPath("documents", path)}:                                     mayRead && !isOfCluster,
+				{"GET", shortPath("objects", path)}:                                       mayRead && !isOfCluster,
+				{"PUT", shortPath("documents", path) + "?dryRun=true", "{}"}:              mayWrite,
+				{"PATCH", shortPath("documents", path) + "?dryRun=true", `{"kind":null}`}: mayWrite,
+				{"DELETE", shortPath("documents", path) + "?dryRun=true"}:                 mayWrite,
+				{"POST", shortPath("rollback", path) + "?dryRun=true", "{}"}:              mayWrite,
+				{"POST", "/v2/delete?dryRun=true", documentAt(path, `{"spec":{}}`)}:       mayWrite,
+			} {
+				diff(t, fmt.Sprint(request, " as ", name), want, isAllowed(request[0], request[1], request[2]))
+			}
+		}
+	}
+}
+
 // TestOperationsStateRoles checks that every operation of the OpenAPI document has
 // x-roles, and that only the expected ones are public.
 func TestOperationsStateRoles(t *testing.T) {
@@ -341,7 +369,11 @@ func TestOperationsStateRoles(t *testing.T) {
 // reason.
 func (s *server) status(method, path, body string) int {
 	s.t.Helper()
-	resp, err := s.open(s.t.Context(), method, path, body)
+	var headers []string
+	if method == "PATCH" {
+		headers = []string{mergePatchHeader}
+	}
+	resp, err := s.open(s.t.Context(), method, path, body, headers...)
 	if err != nil {
 		s.t.Fatal(err)
 	}
@@ -360,7 +392,7 @@ func (s *server) status(method, path, body string) int {
 func (c *openapiChecker) example(operation map[string]any, template, method string) (path, body string) {
 	path = strings.NewReplacer("{provider}", "acme", "{cluster}", "edge-1", "{project}", "shop", "{compositeApp}", "store", "{version}", "v1",
 		"{group}", "production", "{tg}", "traffic", "{inbound}", "basket", "{client}", "web", "{ap}", "read", "{binding}", "viewer",
-		"{", "", "}", "").Replace(template)
+		"{kind}", "services", "{objectName}", document.FullName(servicePath), "{", "", "}", "").Replace(template)
 	name := path[strings.LastIndexByte(path, '/')+1:]
 	parameters, _ := operation["parameters"].([]any)
 	for _, p := range parameters {
@@ -371,6 +403,14 @@ func (c *openapiChecker) example(operation map[string]any, template, method stri
 	if operation["requestBody"] == nil {
 		return path, ""
 	}
+	switch operation["operationId"] {
+	case "applyDocuments", "deleteDocuments", "putDocument":
+		return path, basketDocument(webEntry)
+	case "patchDocument":
+		return path, `{"metadata":{"description":"patched"}}`
+	case "rollBack":
+		return path, `{"to":"7"}` // the revision at which the fleet is complete
+	}
 	request, _ := c.resolve(operation["requestBody"])
 	media, ok := request["content"].(map[string]any)["application/json"].(map[string]any)
 	if !ok {
@@ -380,7 +420,7 @@ func (c *openapiChecker) example(operation map[string]any, template, method stri
 	examples, _ := media["examples"].(map[string]any)
 	if method == "put" {
 		examples = c.tree["components"].(map[string]any)["examples"].(map[string]any)
-		examples = map[string]any{"": examples[schema[strings.LastIndexByte(schema, '/')+1:]]}
+		examples = map[string]any{"": examples[strings.TrimSuffix(schema[strings.LastIndexByte(schema, '/')+1:], "Put")]}
 	}
 	if len(examples) == 0 {
 		return path, "{}"
@@ -462,27 +502,12 @@ func (s *server) writeExample(operation map[string]any, template, method string)
 	s.t.Helper()
 	path, body = s.openapi.example(operation, template, method)
 	path = strings.TrimSuffix(path, "?dryRun=true")
-	object, isRollback := strings.CutSuffix(path, "/rollback")
 	switch {
-	case isRollback:
-		if s.status("GET", object, "") == 404 {
-			item := strings.TrimSuffix(template, "/rollback")
-			put := s.openapi.tree["paths"].(map[string]any)[item].(map[string]any)["put"].(map[string]any)
-			_, example := s.openapi.example(put, item, "put")
-			s.must(201, "PUT", object, example)
-		}
-		body = `{"resourceVersion":` + s.must(200, "GET", object, "").header.Get("ETag") + `}`
 	case strings.HasSuffix(template, "/labels/{clusterLabel}"):
 		s.do("PUT", clustersPath+"/edge-1/labels/core", `{"clusterLabel":"core"}`)
 		path, body = clustersPath+"/edge-1/labels/core", `{"clusterLabel":"core"}`
 	case strings.HasSuffix(template, "/app-intents/{appIntent}"):
 		path, body = intentsPath+"/placements/app-intents/basket", `{"metadata":{"name":"basket"},"spec":{"app":"basket","intent":{"allOf":[{"clusterProvider":"acme","cluster":"edge-1"}]}}}`
-	case method == "patch": // takes the same fields as a PUT
-		put := s.openapi.tree["paths"].(map[string]any)[template].(map[string]any)["put"].(map[string]any)
-		_, body = s.openapi.example(put, template, "put")
-		if s.status("GET", path, "") == 404 {
-			s.must(201, "PUT", path, body)
-		}
 	case template == "/v2/transactions":
 		body = tx(op("DELETE", accessPath)) // the example needs an admin
 	case strings.HasSuffix(template, "/{cluster}/add"):

@@ -116,7 +116,7 @@ func (s *server) checkNotBuilt(rollout string) {
 	diff(t, "the fleet", want, s.attention())
 	(&fleetWatcher{t: t.(*testing.T), events: s.stream(t.Context(), "/v2/status/watch")}).until(want)
 	for _, path := range []string{groupPath, tgPath, servicePath, clientPath, accessPath} {
-		for _, c := range s.must(200, "GET", path+"/status", "").member(t, "clusters").([]any) {
+		for _, c := range s.must(200, "GET", shortPath("status", path), "").member(t, "clusters").([]any) {
 			on := c.(map[string]any)
 			diff(t, "the status of "+path, []any{"Pending", "its configuration has not been built yet"}, []any{on["state"], on["message"]})
 		}
@@ -167,7 +167,7 @@ func TestRevisionNotBuilt(t *testing.T) {
 	}
 	s.must(504, "GET", edge1+"/bundle", "") // and never the old one
 	s.checkNotBuilt(rollout)
-	diff(t, "the cluster", "Pending", s.must(200, "GET", edge1+"/status", "").member(t, "state"))
+	diff(t, "the cluster", "Pending", s.must(200, "GET", shortPath("status", edge1), "").member(t, "state"))
 }
 
 // startCanary starts a rollout whose first wave is edge-1, and returns its path.

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/fleettest"
@@ -79,7 +80,7 @@ func TestChainStatus(t *testing.T) {
 			allocations[shops][name] = testing.AllocsPerRun(2, func() { s.raw("GET", path, "") })
 		}
 		measure("the fleet", "/v2/status")
-		measure("the group", chainGroup+"/status")
+		measure("the group", shortPath("status", chainGroup))
 		started := s.must(202, "PUT", chainCanary+inHalves, canary)
 		note("the start", started, shops)
 		s.must(200, "POST", started.header.Get("Location")+"/promote", "")
@@ -143,7 +144,7 @@ func BenchmarkChain(b *testing.B) {
 			get := func(path string) func(int) reply { return func(int) reply { return s.raw("GET", path, "") } }
 			list := func(kind intent.Kind) func(int) reply {
 				return func(int) (r reply) {
-					for next := "/v2/table?kind=" + string(kind); next != ""; next = r.nextPage() {
+					for next := "/v2/table/" + document.NounOf(kind).Plural; next != ""; next = r.nextPage() {
 						r = s.raw("GET", next, "")
 					}
 					return r
@@ -154,7 +155,7 @@ func BenchmarkChain(b *testing.B) {
 				s.connectInSync(fleettest.ShopPath(i))
 			}
 			measure("fleet-status", get("/v2/status"))
-			measure("group-status", get(chainGroup+"/status"))
+			measure("group-status", get(shortPath("status", chainGroup)))
 			measure("get-services", list(intent.KindService))
 			measure("get-clients", list(intent.KindClient))
 			measure("get-groups", list(intent.KindGroup))
@@ -212,7 +213,7 @@ func TestChainWithFleetScope(t *testing.T) {
 			if want := fmt.Sprintf("add one to its gateways (and the same for %d more)", shops-4); !hasGateways && !strings.Contains(written, want) {
 				t.Errorf("the warnings lack %q:\n%.2000s", want, written)
 			}
-			sizes[shops] = []int{len(preview), len(written), len(s.must(200, "GET", string(service)+"/status", "").body)}
+			sizes[shops] = []int{len(preview), len(written), len(s.must(200, "GET", shortPath("status", string(service)), "").body)}
 		}
 		for i, name := range []string{"dry run", "write", "status"} {
 			if was, is := sizes[small][i], sizes[large][i]; is > was*22/10 {

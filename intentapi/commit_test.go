@@ -73,8 +73,8 @@ func (r reply) warnings(t testing.TB) any { return r.member(t, "warnings") }
 func TestWarnings(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	diff(t, "status of a sound fleet", parse(t, `[]`), s.must(200, "GET", servicePath+"/status", "").warnings(t))
-	diff(t, "status of its cluster", parse(t, `[]`), s.must(200, "GET", edge1+"/status", "").warnings(t))
+	diff(t, "status of a sound fleet", parse(t, `[]`), s.must(200, "GET", shortPath("status", servicePath), "").warnings(t))
+	diff(t, "status of its cluster", parse(t, `[]`), s.must(200, "GET", shortPath("status", edge1), "").warnings(t))
 
 	const text = "authorization of the service is open, so this access point has no effect: everybody may call"
 	said := []any{"access point web/read: " + text}
@@ -87,12 +87,12 @@ func TestWarnings(t *testing.T) {
 	diff(t, "transaction", any(said), s.must(200, "POST", "/v2/transactions", tx(op("PUT", servicePath, `,"body":`+open))).warnings(t))
 	want := []any{map[string]any{"intent": accessPath, "message": text}}
 	for _, path := range []string{servicePath, accessPath, groupPath, tgPath, edge1} {
-		diff(t, "status of "+path, any(want), s.must(200, "GET", path+"/status", "").warnings(t))
+		diff(t, "status of "+path, any(want), s.must(200, "GET", shortPath("status", path), "").warnings(t))
 	}
 
 	mended := s.must(200, "PUT", servicePath, serviceBody)
 	diff(t, "mended", nil, mended.warnings(t))
-	diff(t, "status of the fixed intent", parse(t, `[]`), s.must(200, "GET", servicePath+"/status", "").warnings(t))
+	diff(t, "status of the fixed intent", parse(t, `[]`), s.must(200, "GET", shortPath("status", servicePath), "").warnings(t))
 	diff(t, "GET", nil, s.must(200, "GET", servicePath, "").warnings(t))
 }
 
@@ -200,7 +200,7 @@ func TestEachWarning(t *testing.T) {
 			diff(t, "PUT", any(said), s.must(201, "PUT", path, test.body).warnings(t))
 			for _, w := range warnings {
 				want := any([]any{map[string]any{"intent": w[0], "message": w[1]}})
-				diff(t, "status of "+w[0], want, s.must(200, "GET", w[0]+"/status", "").warnings(t))
+				diff(t, "status of "+w[0], want, s.must(200, "GET", shortPath("status", w[0]), "").warnings(t))
 			}
 		})
 	}

@@ -102,7 +102,7 @@ func checkConflict(t *testing.T, older, newer rival) {
 	onMall, elsewhere := s.watchObjects(mall), s.watchObjects(onlyNew)
 	before, beforeElsewhere := onMall(), elsewhere().of("new")
 	hasProblem := func(project string) bool {
-		return strings.Contains(s.must(200, "GET", mainGroup(project)+"/status", "").body, "is left out on this cluster")
+		return strings.Contains(s.must(200, "GET", shortPath("status", mainGroup(project)), "").body, "is left out on this cluster")
 	}
 
 	diff(t, "without confirmation", problem.UnconfirmedType, s.transact(409, "", labelCluster(mall, "new", "old")).member(t, "type"))
@@ -190,7 +190,7 @@ func TestDeleteNamedCluster(t *testing.T) {
 
 	n.root.must(204, "DELETE", mall, "")
 	var status response.IntentStatus
-	parseInto(t, n.games.must(200, "GET", group+"/status", "").body, &status)
+	parseInto(t, n.games.must(200, "GET", shortPath("status", group), "").body, &status)
 	diff(t, "the first warning", response.IntentProblem{
 		Intent: intent.Path(group), Message: "it names cluster acme/mall, which does not exist: remove the name, or it will apply to a new cluster of that name",
 	}, status.Warnings[0])

@@ -36,7 +36,7 @@ func (s *server) visit(names ...string) {
 
 func (s *server) intentStatus(path string) (status response.IntentStatus) {
 	s.t.Helper()
-	parseInto(s.t, s.must(200, "GET", path+"/status", "").body, &status)
+	parseInto(s.t, s.must(200, "GET", shortPath("status", path), "").body, &status)
 	return status
 }
 
@@ -147,7 +147,7 @@ func TestUnknownDeletion(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	for _, path := range []string{servicePath + "/clients/typo", "/v2/projects/typo"} {
-		if detail := s.must(404, "GET", path+"/status", "").member(t, "detail").(string); !strings.Contains(detail, "the history has no deletion of it") {
+		if detail := s.must(404, "GET", shortPath("status", path), "").member(t, "detail").(string); !strings.Contains(detail, "the history has no deletion of it") {
 			t.Errorf("%s: %s", path, detail)
 		}
 	}
@@ -176,7 +176,7 @@ func TestDeletionOfRolloutOnlyIntent(t *testing.T) {
 	s.fleet()
 	s.must(202, "PUT", path+withStrategy(`{"waves":[{"percent":100}]}`), `{"metadata":{"name":"write"},"spec":{"action":"ALLOW","url":["/basket/*"],"access":["PUT"]}}`)
 	s.visit("edge-1", "edge-2")
-	s.must(404, "GET", path+"/status", "")
+	s.must(404, "GET", shortPath("status", path), "")
 	s.must(204, "DELETE", path, "")
 	diff(t, "after its deletion", map[string]string{"acme/edge-1": "Disconnected AuthorizationPolicy"}, s.inForce(path))
 }
@@ -187,7 +187,7 @@ func TestViewsOfOfflineCluster(t *testing.T) {
 	s.fleet()
 	pending := func() *response.PendingChanges {
 		var status response.ClusterStatus
-		parseInto(t, s.must(200, "GET", clustersPath+"/edge-2/status", "").body, &status)
+		parseInto(t, s.must(200, "GET", shortPath("status", clustersPath+"/edge-2"), "").body, &status)
 		return status.Pending
 	}
 	graph := func(query string) (g response.Traffic) {

@@ -96,7 +96,7 @@ func TestDiagnosis(t *testing.T) {
 		d, summary := s.diagnosis()
 		diff(t, step.name+": the diagnosis", step.diagnosis, summary)
 		var status response.ClusterStatus
-		parseInto(t, s.must(200, "GET", edge1+"/status", "").body, &status)
+		parseInto(t, s.must(200, "GET", shortPath("status", edge1), "").body, &status)
 		got := fmt.Sprint(status.State, " ", status.Message)
 		if !strings.HasPrefix(got, step.state) {
 			t.Errorf("%s: the cluster is %q, want %q", step.name, got, step.state)
@@ -126,7 +126,7 @@ func TestDiagnosisByRole(t *testing.T) {
 		reader := s.withToken(issuer.Token(caller))
 		d, summary := reader.diagnosis()
 		got[caller] = fmt.Sprintf("%s, hidden %d, facts %t", summary, d.Hidden, d.Facts != nil)
-		answers := encode(t, d) + reader.must(200, "GET", edge1+"/status", "").body
+		answers := encode(t, d) + reader.must(200, "GET", shortPath("status", edge1), "").body
 		for _, name := range []string{"shop/basket", "that of acme/edge-2"} {
 			if strings.Contains(answers, name) {
 				got[caller] += ", " + name

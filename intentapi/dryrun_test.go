@@ -109,10 +109,11 @@ func TestViewerDryRunLimits(t *testing.T) {
 	viewer.must(403, "PUT", groupsPath+"/other?dryRun=true", group("other", "kube-system"))
 	for _, operation := range []string{
 		op("DELETE", "/v2/role-bindings/admin"), op("DELETE", "/v2/role-bindings/none"), op("DELETE", edge1), op("DELETE", "/v2/projects/shop"),
-		op("PUT", tgPath+"-old", `,"body":{"metadata":{"name":"traffic-old"}},"state":{"createdAt":"2020-01-01T00:00:00Z"}`),
 	} {
 		diff(t, operation, name+" may not do all of this, so nothing was changed", detail(403, "POST", "/v2/transactions?dryRun=true", tx(operation)))
 	}
+	diff(t, "a state", name+" may not write all of these objects, so nothing was changed",
+		detail(403, "POST", "/v2/apply?dryRun=true", documentAt(tgPath+"-old", `{"state":{"createdAt":"2020-01-01T00:00:00Z"}}`)))
 
 	root.grant("shop", `"namespaces":["shop"],"quota":{"intents":1}`)
 	rejection := detail(422, "POST", servicesPath+"?dryRun=true", strings.ReplaceAll(serviceBody, "basket", "web"))
@@ -140,4 +141,9 @@ func TestViewerDryRunAndKeys(t *testing.T) {
 		t.Errorf("the dry run with the stored key fails, or shows the key: %d %s", own.status, own.body)
 	}
 	diff(t, "the answers to a right and a wrong guess", send("viewer-elsewhere", wrong).problem(t), send("viewer-elsewhere", right).problem(t))
+
+	apply := func(fingerprint string) any {
+		return s.withToken(issuer.Token("editor-elsewhere")).do("POST", "/v2/apply", documentAt(servicePath, exposed(certificate, fingerprint))).problem(t)
+	}
+	diff(t, "the answers to guesses in documents", apply(wrong), apply(right))
 }

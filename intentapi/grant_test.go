@@ -256,9 +256,10 @@ func TestGrantsHoldAtEachDoor(t *testing.T) {
 		"confirmed":   {tenant.do("PUT", bankInbound+"?confirm=true", taken), "/spec/globalName " + host},
 		"transaction": {tenant.do("POST", "/v2/transactions", tx(op("PUT", bankTG, `,"body":`+bodyAt(bankTG, "")), op("PUT", bankInbound, `,"body":`+taken))), "/operations/1/body/spec/globalName " + host},
 		"rollout":     {tenant.do("PUT", bankInbound+"?rollout="+url.QueryEscape(`{"waves":[{"percent":50}]}`), taken), "/spec/globalName " + host},
-		"PATCH":       {tenant.do("PATCH", bankInbound, taken, mergePatchHeader), "/spec/globalName " + host},
-		"rollback":    {tenant.do("POST", bankInbound+"/rollback", `{"resourceVersion":`+earlier+`}`), "/resourceVersion /spec/globalName: " + host},
-		"restore":     {tenant.do("POST", bankGroup+"/restore", `{"to":`+earlier+`}`), " " + objectName(bankInbound) + "#/spec/globalName: " + host},
+		"PATCH":       {tenant.do("PATCH", shortPath("documents", bankInbound), taken, mergePatchHeader), "spec.globalName " + host},
+		"apply":       {tenant.do("POST", "/v2/apply", documentAt(bankInbound, taken)), "spec.globalName " + host},
+		"rollback":    {tenant.do("POST", shortPath("rollback", bankInbound), `{"to":`+earlier+`}`), " " + objectName(bankInbound) + "#/spec/globalName: " + host},
+		"restore":     {tenant.do("POST", shortPath("rollback", bankGroup)+"?cascade=true", `{"to":`+earlier+`}`), " " + objectName(bankInbound) + "#/spec/globalName: " + host},
 		"EMCO's app intent": {
 			tenant.do("POST", bankGroup+"/generic-placement-intents/p/app-intents", `{"metadata":{"name":"a"},"spec":{"app":"a","intent":{"allOf":[{"clusterProvider":"acme","cluster":"edge-2"}]}}}`),
 			"/spec/placements/1/clusters/0 " + cluster,

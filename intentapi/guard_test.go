@@ -80,7 +80,7 @@ func TestGuardedWrites(t *testing.T) {
 	}{
 		"PUT": {func(*server) write { return write{"PUT", shopPath, mistyped, asJSON} }, both},
 		"PATCH": {func(*server) write {
-			return write{"PATCH", shopPath, mistyped, mergePatchHeader}
+			return write{"PATCH", shortPath("documents", shopPath), `{"metadata":{"labels":{"tier":"shpo"}}}`, mergePatchHeader}
 		}, both},
 		"registration": {func(*server) write { return write{"POST", shopPath + "/bundle", mistyped, asJSON} }, both},
 		"rollout": {func(*server) write {
@@ -89,14 +89,15 @@ func TestGuardedWrites(t *testing.T) {
 		"transaction": {func(*server) write {
 			return write{"POST", "/v2/transactions", `{"operations":[{"method":"DELETE","path":"` + accessPath + `"},{"method":"PUT","path":"` + servicePath + `","body":` + relabeled + `}]}`, asJSON}
 		}, []string{basketOpen, confirmBasket}},
-		"prune": {func(*server) write {
-			return write{"POST", "/v2/transactions", `{"operations":[{"method":"DELETE","path":"` + servicePath + `","cascade":true,"prune":true}]}`, asJSON}
+		"prune": {func(s *server) write {
+			s.must(200, "POST", "/v2/apply?set=shop", s.must(200, "GET", shortPath("documents", servicePath), "").body)
+			return write{"POST", "/v2/apply?set=shop&prune=true", documentAt(tgPath, `{"spec":{}}`), asJSON}
 		}, []string{"on acme/edge-1, acme/edge-2: no intent would be left", basketOpen, confirmBasket}},
 		"rollback": {func(s *server) write {
-			return write{"POST", servicePath + "/rollback", `{"resourceVersion":"` + earlier(s) + `"}`, asJSON}
+			return write{"POST", shortPath("rollback", servicePath), `{"to":"` + earlier(s) + `"}`, asJSON}
 		}, []string{basketOpen, confirmBasket}},
 		"restore of a group": {func(s *server) write {
-			return write{"POST", groupPath + "/restore", `{"to":"` + earlier(s) + `"}`, asJSON}
+			return write{"POST", shortPath("rollback", groupPath) + "?cascade=true", `{"to":"` + earlier(s) + `"}`, asJSON}
 		}, []string{basketOpen, confirmBasket}},
 		"restore of a backup": {func(s *server) write {
 			s.must(200, "PUT", shopPath+"?confirm=true", mistyped)

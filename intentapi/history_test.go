@@ -25,7 +25,7 @@ func (s *server) as(by string, ops ...intent.Op) {
 
 func TestHistory(t *testing.T) {
 	s := start(t, at("2026-01-02T03:04:05Z"))
-	s.must(404, "GET", edge1+"/history", "")
+	s.must(404, "GET", shortPath("history", edge1), "")
 	s.must(201, "POST", clustersPath, clusterBody("n1"))
 	s.must(200, "PUT", edge1, clusterBody("n2"))
 	s.must(204, "DELETE", edge1, "")
@@ -42,10 +42,10 @@ func TestHistory(t *testing.T) {
 		edit("2", "replaced", `"before":`+first+`,"after":`+second),
 		edit("1", "created", `"after":`+first),
 	}
-	diff(t, "history of a deleted object", parse(t, "["+strings.Join(want, ",")+"]"), s.must(200, "GET", edge1+"/history", "").decoded(t))
-	diff(t, "pages", parse(t, "[["+want[0]+"],["+want[1]+"],["+want[2]+"]]"), s.pages(edge1+"/history?limit=1"))
-	s.must(400, "GET", edge1+"/history?continue=eA", "")
-	s.must(400, "GET", edge1+"/history?limit=0", "")
+	diff(t, "history of a deleted object", parse(t, "["+strings.Join(want, ",")+"]"), s.must(200, "GET", shortPath("history", edge1), "").decoded(t))
+	diff(t, "pages", parse(t, "[["+want[0]+"],["+want[1]+"],["+want[2]+"]]"), s.pages(shortPath("history", edge1)+"?limit=1"))
+	s.must(400, "GET", shortPath("history", edge1)+"?continue=eA", "")
+	s.must(400, "GET", shortPath("history", edge1)+"?limit=0", "")
 }
 
 // pages follows the links from page to page.
@@ -104,6 +104,6 @@ func TestAuditNamesCallers(t *testing.T) {
 		edits := s.withToken(issuer.Token(caller)).must(200, "GET", query, "").decoded(t).([]any)
 		diff(t, "edits that "+caller+" sees", want, len(edits))
 	}
-	past := s.withToken(issuer.Token("viewer")).must(200, "GET", accessPath+"/history", "").decoded(t).([]any)
+	past := s.withToken(issuer.Token("viewer")).must(200, "GET", shortPath("history", accessPath), "").decoded(t).([]any)
 	diff(t, "who deleted it", any(issuer.URL+"#editor"), past[0].(map[string]any)["by"])
 }

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/internal/fleettest"
@@ -251,14 +252,14 @@ func (h *hostileTenant) nextRequest(s *server) (method, path, body string, isFor
 	case door == 0 && kind != intent.KindGroup && kind != intent.KindTrafficGroup:
 		return "DELETE", path + strings.Replace(query, "confirm", "cascade", 1), "", false
 	case door == 1:
-		return "POST", fmt.Sprint(o.Path.Group(), "/restore", query), fmt.Sprintf(`{"to":"%d"}`, revision), false
+		return "POST", document.URLPath("rollback", o.Path.Group()) + query + "&cascade=true", fmt.Sprintf(`{"to":"%d"}`, revision), false
 	case door == 2:
 		for e := range s.store.State().History() {
 			if e.Path == o.Path && e.Before != nil {
 				revision = e.Before.Revision()
 			}
 		}
-		return "POST", path + "/rollback" + query, fmt.Sprintf(`{"resourceVersion":"%d"}`, revision), false
+		return "POST", shortPath("rollback", path) + query, fmt.Sprintf(`{"to":"%d"}`, revision), false
 	case door == 3:
 		return "POST", string(o.Path.Group()) + "/generic-placement-intents/emco/app-intents", fmt.Sprintf(
 			`{"metadata":{"name":"a%d"},"spec":{"app":%q,"intent":{"allOf":[{"clusterProvider":"edge","clusterLabel":"core"}]}}}`, revision, pick(h.roll, []string{"nowhere", h.text()})), false
@@ -270,10 +271,12 @@ func (h *hostileTenant) nextRequest(s *server) (method, path, body string, isFor
 		other := h.forge(pick(h.roll, candidates))
 		return "POST", "/v2/transactions" + query, tx(op("PUT", path, `,"body":`+body), op("PUT", string(other.Path), `,"body":`+encode(h.t, other))), true
 	case door <= 10:
-		return "PATCH", path + query, body, true
+		return "PATCH", shortPath("documents", path) + query, `{"spec":` + encode(h.t, o.Spec) + `}`, true
 	case door == 11:
 		o.Metadata.Name = fmt.Sprint("new-", revision)
 		return "POST", o.Path.Collection() + query, encode(h.t, o), true
+	case door <= 14:
+		return "POST", "/v2/apply" + query, documentAt(path, body), true
 	}
 	return "PUT", path + query, body, true
 }

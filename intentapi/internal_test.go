@@ -12,7 +12,7 @@ func ServedRoutes() map[string]bool {
 		}
 		segments := strings.Split(r.Path, "/")
 		for i, s := range segments {
-			if strings.HasPrefix(s, ":") {
+			if strings.HasPrefix(s, ":") || strings.HasPrefix(s, "*") {
 				segments[i] = "{" + s[1:] + "}"
 			}
 		}

@@ -238,7 +238,8 @@ func recordHistory(t *testing.T, roll fleettest.Dice) *victimHistory {
 			add(step{action: []string{"promote", "promote", "promote", "pause"}[roll("action", 4)]})
 		case 4:
 			if earlier.Kind() != intent.KindGroup && earlier.Kind() != intent.KindTrafficGroup {
-				add(step{method: "POST", path: "/v2/transactions", body: tx(op("DELETE", string(earlier.Path), `,"cascade":true,"prune":true`))})
+				unchanged := putOp(string(h.intents[0].Path), encode(t, h.intents[0])) // deletions alone would need no confirmation
+				add(step{method: "POST", path: "/v2/transactions", body: tx(op("DELETE", string(earlier.Path), `,"cascade":true`), unchanged)})
 			}
 		case 5:
 			n := roll("cluster", len(sharedClusters))

@@ -153,7 +153,7 @@ func TestRevocationInLargeRegions(t *testing.T) {
 	s.transact(200, "", chainClusters("shop", 0, 340), placeChainApps("shop", "shop"), service, chainClients(chainService, 3, 0))
 	want := s.countKinds("shop-7")
 	want["AuthorizationPolicy"]--
-	s.transact(200, "", service, op("DELETE", chainService+"/clients/c2", `,"prune":true`))
+	s.transact(200, "", service, op("DELETE", chainService+"/clients/c2"))
 	diff(t, "the objects of a shop", want, s.countKinds("shop-7"))
 }
 
@@ -178,7 +178,7 @@ func TestCanceledRequestsEnd(t *testing.T) {
 	for _, request := range [][2]string{
 		{"DELETE", accessPath},
 		{"DELETE", accessPath + "?dryRun=true"},
-		{"GET", servicePath + "/status"},
+		{"GET", shortPath("status", servicePath)},
 		{"GET", "/v2/traffic"},
 		{"GET", edge1 + "/outage"},
 		{"GET", "/v2/diff?from=" + (before - 1).String()},

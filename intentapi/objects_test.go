@@ -72,7 +72,7 @@ func TestYAMLBody(t *testing.T) {
 		map[string]any{"labels": texts["labels"], "userData1": texts["userData1"]})
 	r := s.must(400, "POST", clustersPath, "metadata:\n  name: a\n---\nmetadata:\n  name: b\n", "Content-Type: application/yaml")
 	diff(t, "two documents", parse(t, `{"type":"urn:meshwright:problem:malformed","title":"Bad Request","status":400,
-		"detail":"the body has more than one YAML document: send one object in a request, or several in a transaction"}`), r.problem(t))
+		"detail":"the body has more than one YAML document: send one object in a request, or use POST /v2/apply"}`), r.problem(t))
 	s.must(400, "POST", clustersPath, "metadata:\n  name: a\n  name: b\n", "Content-Type: application/yaml")
 	s.must(400, "POST", clustersPath, "metadata: [", "Content-Type: application/yaml")
 }
@@ -88,7 +88,7 @@ func TestMissingParent(t *testing.T) {
 	diff(t, "no traffic groups", "[]\n", s.must(200, "GET", groupPath+"/traffic-group-intents", "").body)
 	s.must(404, "GET", clustersPath+"/nowhere", "")
 	s.must(404, "GET", clustersPath+"/nowhere/bundle", "")
-	s.must(404, "GET", clustersPath+"/nowhere/status", "")
+	s.must(404, "GET", shortPath("status", clustersPath+"/nowhere"), "")
 	s.must(404, "POST", clustersPath+"/nowhere/kv-pairs", `{"istioIngressGatewayAddress":"192.0.2.1"}`)
 }
 
@@ -109,7 +109,7 @@ func egressFleet(t *testing.T) *server {
 // one cluster.
 func (s *server) kinds(path string) (kinds []string, on map[string]any) {
 	s.t.Helper()
-	clusters := s.must(200, "GET", path+"/status", "").decoded(s.t).(map[string]any)["clusters"].([]any)
+	clusters := s.must(200, "GET", shortPath("status", path), "").decoded(s.t).(map[string]any)["clusters"].([]any)
 	if len(clusters) != 1 {
 		s.t.Fatalf("%s concerns %v", path, clusters)
 	}
@@ -176,4 +176,15 @@ func TestExternalService(t *testing.T) {
 	if left := s.must(200, "GET", edge1+"/bundle", "", "Accept: application/json").body; strings.Contains(left, "pay") {
 		t.Errorf("the bundle still holds %s", left)
 	}
+}
+
+// TestPutDefaults omits the name, which the path contains, and the lists of a client.
+func TestPutDefaults(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	stored := s.must(200, "GET", clientPath, "").body
+	const minimal = `{"spec":{"app":"web","appLabel":"app=web"}}`
+	s.must(200, "PUT", clientPath, minimal)
+	diff(t, "the client", stored, s.must(200, "GET", clientPath, "").body)
+	s.must(201, "PUT", guestPath, minimal)
 }

@@ -51,7 +51,7 @@ func openAPICheckerFor(t testing.TB, text string) *openapiChecker {
 		t.Fatal(err)
 	}
 	for template := range c.tree["paths"].(map[string]any) {
-		re := regexp.MustCompile("^" + regexp.MustCompile(`\{\w+\}`).ReplaceAllString(template, "[^/]+") + "$")
+		re := regexp.MustCompile("^" + regexp.MustCompile(`\{\w+\}`).ReplaceAllString(strings.Replace(template, "{objectName}", ".+", 1), "[^/]+") + "$")
 		c.paths = append(c.paths, pathPattern{re, template})
 	}
 	openapiCheckers.Store(text, c)

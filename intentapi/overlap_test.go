@@ -41,34 +41,38 @@ func (s *server) outline(rollout string) string {
 func TestRepeatedWrite(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	s.must(201, "PUT", guestPath, strings.Replace(guest, `"app":"web"`, `"app":"basket"`, 1))
-	folder := []string{putOp(servicePath, serviceBody), putOp(canaryPath, canary), putOp(accessPath, widerRead), op("DELETE", guestPath, `,"prune":true`)}
-	rollout := s.pausedRollout(folder...)
+	s.must(200, "POST", "/v2/apply?set=shop", documentAt(servicePath, serviceBody)+documentAt(guestPath, strings.Replace(guest, `"app":"web"`, `"app":"basket"`, 1)))
+	const apply = "/v2/apply?set=shop&prune=true"
+	folder := documentAt(servicePath, serviceBody) + documentAt(canaryPath, canary) + documentAt(accessPath, widerRead)
+	rollout := s.must(202, "POST", apply+"&"+serverFirst[1:], folder).header.Get("Location")
+	s.must(200, "POST", rollout+"/pause", "")
+	canaryInSet := strings.Replace(canary, `"name"`, `"labels":{"meshwright.io/set":"shop"},"name"`, 1)
 	bundles, revision, running := s.bundles(""), s.currentRevision(), []any{path.Base(rollout)}
 	for name, reply := range map[string]reply{
-		"the folder":          s.must(200, "POST", "/v2/transactions", tx(folder...)),
-		"the folder in waves": s.must(202, "POST", "/v2/transactions"+serverFirst, tx(folder...)),
-		"a PUT":               s.must(202, "PUT", canaryPath, canary),
-		"a POST":              s.must(202, "POST", path.Dir(canaryPath), canary),
+		"the folder":          s.must(200, "POST", apply, folder),
+		"the folder in waves": s.must(202, "POST", apply+"&"+serverFirst[1:], folder),
+		"a PUT":               s.must(202, "PUT", canaryPath, canaryInSet),
+		"a POST":              s.must(202, "POST", path.Dir(canaryPath), canaryInSet),
 		"a DELETE in waves":   s.must(202, "DELETE", guestPath+serverFirst, ""),
-		"a PATCH":             s.must(202, "PATCH", accessPath, widerRead, mergePatchHeader),
-		"a partial PATCH":     s.must(202, "PATCH", accessPath, `{"metadata":{"name":"read"},"spec":{"access":["GET"]}}`, mergePatchHeader),
+		"a PATCH":             s.must(202, "PATCH", shortPath("documents", accessPath), widerRead, mergePatchHeader),
+		"a partial PATCH":     s.must(202, "PATCH", shortPath("documents", accessPath), `{"metadata":{"name":"read"},"spec":{"url":["/basket/*","/admin/*"]}}`, mergePatchHeader),
 	} {
 		diff(t, name, running, reply.member(t, "running"))
 	}
-	preview := s.must(200, "POST", "/v2/transactions?dryRun=true", tx(folder...))
+	diff(t, "a PATCH that both versions satisfy", "", s.do("PATCH", shortPath("documents", accessPath), `{"spec":{"access":["GET"]}}`, mergePatchHeader).report(t))
+	preview := s.must(200, "POST", apply+"&dryRun=true", folder)
 	diff(t, "the dry run", []any{running, []any{}, []any{}}, []any{preview.member(t, "running"), preview.member(t, "objects"), preview.member(t, "clusters")})
-	s.must(412, "PUT", canaryPath, canary, `If-Match: "1"`)
+	s.must(412, "PUT", canaryPath, canaryInSet, `If-Match: "1"`)
 	diff(t, "revision", revision, s.currentRevision())
 
-	s.must(200, "POST", "/v2/transactions", tx(append(folder, putOp(clustersPath+"/new", `{"metadata":{"name":"new"},"spec":{}}`))...))
+	s.must(200, "POST", apply, folder+documentAt(clustersPath+"/new", `{"spec":{}}`))
 	s.must(200, "GET", clustersPath+"/new", "")
 	diff(t, "bundles", bundles, s.bundles(""))
 	diff(t, "rollout", "Paused canary read guest", s.outline(rollout))
 
 	// The content of a rollout that has failed must not reach all clusters by the next apply.
 	s.must(200, "POST", rollout+"/abort", "")
-	s.must(409, "POST", "/v2/transactions", tx(folder...))
+	s.must(409, "POST", apply, folder)
 	s.must(200, "PUT", accessPath, storedRead)
 	diff(t, "rollback", "RollingBack canary read guest", s.outline(rollout))
 }
@@ -82,7 +86,7 @@ func TestOverridingWrite(t *testing.T) {
 	reverted := tx(putOp(canaryPath, canary), putOp(accessPath, storedRead), putOp(guestPath, guest))
 	var preview response.Preview
 	parseInto(t, s.must(200, "POST", "/v2/transactions?dryRun=true", reverted).body, &preview)
-	if len(preview.Objects) != 1 || !strings.Contains(encode(t, preview.Objects[0].Before), "/admin/*") || len(preview.Clusters) != 1 {
+	if len(preview.Objects) != 1 || !strings.Contains(preview.Documents[0].Before, "/admin/*") || len(preview.Clusters) != 1 {
 		t.Errorf("the dry run should show that one cluster loses /admin/*: %s", encode(t, preview))
 	}
 	s.must(200, "POST", "/v2/transactions"+serverFirst, reverted) // a revert needs no waves

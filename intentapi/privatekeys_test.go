@@ -38,11 +38,15 @@ func TestPrivateKeyIsNeverShown(t *testing.T) {
 	note("PUT of the same", 200, "PUT", servicePath, exposed(cert1, key1))
 	note("GET", 200, "GET", servicePath, "")
 	note("list", 200, "GET", servicesPath, "")
-	note("table", 200, "GET", "/v2/table?documents=true", "")
+	note("documents", 200, "GET", "/v2/documents/services", "")
+	note("document", 200, "GET", "/v2/documents/services/basket", "")
+	note("export", 200, "GET", "/v2/export", "")
+	note("preview of a document", 200, "POST", "/v2/apply?dryRun=true", documentAt(servicePath, exposed(cert2, key2)))
+	note("a document that is refused", 422, "POST", "/v2/apply", documentAt(servicePath, exposed(cert1, key2)))
 	note("preview of another secret", 200, "PUT", servicePath+"?dryRun=true", exposed(cert2, key2))
 	note("preview of a removal", 200, "DELETE", servicePath+"?dryRun=true&cascade=true", "")
 	note("transaction", 200, "POST", "/v2/transactions", tx(op("PUT", servicePath, put+exposed(cert2, key2))))
-	note("status", 200, "GET", servicePath+"/status?minRevision=10", "")
+	note("status", 200, "GET", shortPath("status", servicePath)+"?minRevision=10", "")
 	answers["first event"], answers["second event"] = next(t, events).Data, next(t, events).Data
 
 	note("keys that don't match", 422, "PUT", servicePath, exposed(cert1, key2))
@@ -64,7 +68,7 @@ func TestPrivateKeyIsNeverShown(t *testing.T) {
 			}
 		}
 	}
-	for _, what := range []string{"preview of a new secret", "preview of another secret", "PUT", "GET", "list", "table", "transaction", "first event", "second event"} {
+	for _, what := range []string{"preview of a new secret", "preview of another secret", "PUT", "GET", "list", "documents", "document", "export", "preview of a document", "transaction", "first event", "second event"} {
 		if !strings.Contains(answers[what], "sha256:") {
 			t.Errorf("%s shows no fingerprint: %s", what, answers[what])
 		}
@@ -177,8 +181,10 @@ func TestFingerprintKeepsKey(t *testing.T) {
 		edited := func(port string) string { return strings.Replace(shown, `"port":8080`, `"port":`+port, 1) }
 		s.must(200, "PUT", path, edited("8081"))
 		s.must(200, "POST", "/v2/transactions", tx(op("PUT", path, `,"body":`+edited("8082"))))
-		s.must(200, "PATCH", path, edited("8083"), mergePatchHeader)
-		s.must(200, "PATCH", path, `{"spec":{"port":8082}}`, mergePatchHeader)
+		s.must(200, "POST", "/v2/apply", documentAt(path, edited("8083")))
+		short := shortPath("documents", path)
+		s.must(200, "PUT", short, strings.Replace(s.must(200, "GET", short, "").body, `"port":8083`, `"port":8084`, 1))
+		s.must(200, "PATCH", short, `{"spec":{"port":8082}}`, mergePatchHeader)
 		diff(t, path, strings.Replace(was, `"port":8080`, `"port":8082`, 1), stored())
 		s.must(422, "PUT", path, strings.Replace(shown, "sha256:", "sha256:0", 1))
 	}

@@ -48,7 +48,7 @@ func TestQuarantineEndsRoles(t *testing.T) {
 			"earlier bundle":   installer.do("GET", edge1+"/bundle?revision="+revision, "").status,
 			"registry":         installer.do("GET", "/v2/bundles/acme/edge-1/manifests/latest", "").status,
 			"record":           installer.do("POST", edge1+"/bundle?dryRun=true", `{"spec":{"network":"n1"}}`).status,
-			"edge's status":    edge.do("GET", edge1+"/status", "").status,
+			"edge's status":    edge.do("GET", shortPath("status", edge1), "").status,
 			"edge's bundle":    edge.do("GET", edge1+"/bundle", "").status,
 			"admin's bundle":   root.do("GET", edge1+"/bundle", "").status,
 			"admin's registry": root.do("GET", "/v2/bundles/acme/edge-1/manifests/latest", "").status,
@@ -78,7 +78,7 @@ func TestQuarantineEndsRoles(t *testing.T) {
 		"bundle": 403, "earlier bundle": 403, "registry": 403, "record": 403, "edge's status": 403, "edge's bundle": 403,
 		"admin's bundle": 409, "admin's registry": 409, "another cluster": 200,
 	}, doors())
-	diff(t, "the state", "Quarantined", root.must(200, "GET", edge1+"/status", "").member(t, "state"))
+	diff(t, "the state", "Quarantined", root.must(200, "GET", shortPath("status", edge1), "").member(t, "state"))
 	root.must(409, "POST", edge1+"/join-tokens", `{}`)
 	if bundle := root.must(200, "GET", clustersPath+"/edge-2/bundle", "").body; strings.Contains(bundle, "192.0.2.1") {
 		t.Errorf("another cluster still has its gateway: %s", bundle)
@@ -131,7 +131,7 @@ func TestOnlyReleaseEndsQuarantine(t *testing.T) {
 	}{
 		{"its file", 200, "PUT", edge1, edge1WithIngress},
 		{"an earlier answer", 200, "PUT", edge1, first.body},
-		{"a rollback", 200, "POST", edge1 + "/rollback", `{"resourceVersion":` + first.header.Get("ETag") + `}`},
+		{"a rollback", 200, "POST", shortPath("rollback", edge1), `{"to":` + first.header.Get("ETag") + `}`},
 		{"another trust domain", 409, "PUT", edge1 + "?confirm=true", moved},
 		{"a deletion", 409, "POST", "/v2/transactions?confirm=true", tx(op("DELETE", groupPath, `,"cascade":true`), op("DELETE", edge1))},
 		{"an earlier backup", 200, "POST", s.restorePath() + "&confirm=true", earlier},
@@ -140,7 +140,7 @@ func TestOnlyReleaseEndsQuarantine(t *testing.T) {
 	} {
 		s.must(write.status, write.method, write.path, write.body)
 		domain := s.must(200, "GET", edge1, "").member(t, "spec").(map[string]any)["trustDomain"]
-		diff(t, "after "+write.name, "Quarantined cluster.local", fmt.Sprint(s.must(200, "GET", edge1+"/status", "").member(t, "state"), " ", domain))
+		diff(t, "after "+write.name, "Quarantined cluster.local", fmt.Sprint(s.must(200, "GET", shortPath("status", edge1), "").member(t, "state"), " ", domain))
 	}
 	s.must(200, "DELETE", quarantineOfEdge1, "")
 	s.must(200, "POST", s.restorePath()+"&confirm=true", quarantined)
@@ -149,9 +149,8 @@ func TestOnlyReleaseEndsQuarantine(t *testing.T) {
 	restored.must(200, "POST", restored.restorePath(), quarantined)
 	restored.must(409, "GET", edge1+"/bundle", "")
 
-	other, document := start(t), exported.member(t, "documents").([]any)[0].(map[string]any)
-	body := encode(t, map[string]any{"metadata": document["metadata"], "spec": document["spec"]})
-	other.must(200, "POST", "/v2/transactions", tx(op("PUT", edge1, `,"body":`, body, `,"state":`, encode(t, document["state"]))))
+	other := start(t)
+	other.must(200, "POST", "/v2/apply", exported.body)
 	other.must(409, "GET", edge1+"/bundle", "")
 	diff(t, "whether another store knows its keys", false, other.quarantine().HasAllKeys)
 }

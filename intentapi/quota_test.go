@@ -99,7 +99,7 @@ func TestWatchQuota(t *testing.T) {
 	full := "project bank already has 256 watches on this node, the limit of its quota.watches: close some, or ask another node"
 	diff(t, "another watch", full, c.bank.rejection(429, "GET", "/v2/watch", ""))
 	c.root.connect("edge-1", "sotw") // which never answers
-	diff(t, "a wait for a project that it only views", full, c.alias.rejection(429, "GET", servicePath+"/status?wait=true", ""))
+	diff(t, "a wait for a project that it only views", full, c.alias.rejection(429, "GET", shortPath("status", servicePath)+"?wait=true", ""))
 
 	installer := c.root.withToken(issuer.Token("installer"))
 	held := edge1 + "/bundle?watch=true&etag=" + strings.Trim(installer.must(200, "GET", edge1+"/bundle", "").header.Get("ETag"), `"`)

@@ -52,7 +52,7 @@ func (c registrations) send(fields string) []string {
 func (c registrations) ignored() []string {
 	c.root.t.Helper()
 	var status response.ClusterStatus
-	parseInto(c.root.t, c.root.must(200, "GET", edge1+"/status", "").body, &status)
+	parseInto(c.root.t, c.root.must(200, "GET", shortPath("status", edge1), "").body, &status)
 	return status.IgnoredFields
 }
 
@@ -115,16 +115,18 @@ func TestInstallerHasNoOtherWayToItsRecord(t *testing.T) {
 	for _, r := range [][3]string{
 		{"POST", edge1 + "/bundle", cluster},
 		{"PUT", edge1, cluster},
-		{"PATCH", edge1, cluster},
+		{"PUT", shortPath("documents", edge1), documentAt(edge1, cluster)},
 		{"POST", clustersPath, cluster},
-		{"POST", edge1 + "/rollback", `{"resourceVersion":"1"}`},
+		{"POST", shortPath("rollback", edge1), `{"to":"1"}`},
 		{"POST", edge1 + "/add", `{"cluster":` + cluster + `}`},
 		{"POST", edge1 + "/labels", `{"clusterLabel":"core"}`},
 		{"POST", "/v2/transactions", tx(op("PUT", edge1, `,"body":`+cluster))},
+		{"POST", "/v2/apply", documentAt(edge1, cluster)},
 		{"POST", "/v2/role-bindings", binding},
 	} {
 		c.installer.must(403, r[0], r[1], r[2])
 	}
+	c.installer.must(403, "PATCH", shortPath("documents", edge1), `{"spec":{"region":"north"}}`, mergePatchHeader)
 	c.installer.must(200, "POST", edge1+"/bundle", c.registration(`"region":"north"`)) // an editor of all projects is no admin
 	if c.root.store.State() != before {
 		t.Error("the store has changed")
@@ -135,7 +137,7 @@ func TestInstallerHasNoOtherWayToItsRecord(t *testing.T) {
 func TestIgnoredFieldsInStatus(t *testing.T) {
 	c := startRegistrations(t)
 	c.send(`"region":"north","zone":"n-1"`)
-	c.root.must(200, "PATCH", edge1, `{"spec":{"region":"north","zone":"other"}}`, mergePatchHeader)
+	c.root.must(200, "PATCH", shortPath("documents", edge1), `{"spec":{"region":"north","zone":"other"}}`, mergePatchHeader)
 	diff(t, "after an admin's write", []string{"zone"}, c.ignored())
 
 	c.send(`"zone":"z"`)

@@ -11,28 +11,26 @@ func TestRollback(t *testing.T) {
 	s := start(t)
 	s.must(201, "POST", clustersPath, clusterBody("n1"))
 	s.must(200, "PUT", edge1, clusterBody("n2"))
-	rollback, first := edge1+"/rollback", `{"resourceVersion":"1"}`
-	network := func(r reply) any {
-		return r.member(t, "spec").(map[string]any)["network"]
-	}
+	rollback, first := shortPath("rollback", edge1), `{"to":"1"}`
+	network := func() string { return s.store.State().Get(edge1).ClusterSpec().Network }
 
 	s.must(200, "POST", rollback+"?dryRun=true", first)
 	s.must(412, "POST", rollback, first, `If-Match: "1"`)
-	diff(t, "nothing yet", "n2", network(s.must(200, "GET", edge1, "")))
+	diff(t, "nothing yet", "n2", network())
 	back := s.must(200, "POST", rollback, first, `If-Match: "2"`, "Idempotency-Key: k")
-	diff(t, "rolled back", []any{"n1", `"3"`}, []any{network(back), back.header.Get("ETag")})
+	diff(t, "rolled back", []any{"n1", "3"}, []any{network(), back.header.Get("Meshwright-Revision")})
 	s.must(200, "PUT", edge1, clusterBody("n3"))
-	again := s.must(200, "POST", rollback, first, `If-Match: "2"`, "Idempotency-Key: k")
-	diff(t, "a repetition changes nothing", []any{"n3", intent.Revision(4)}, []any{network(again), s.store.State().Revision()})
+	s.must(200, "POST", rollback, first, `If-Match: "2"`, "Idempotency-Key: k")
+	diff(t, "a repetition changes nothing", []any{"n3", intent.Revision(4)}, []any{network(), s.store.State().Revision()})
 
 	s.must(204, "DELETE", edge1, "")
-	risen := s.must(201, "POST", rollback, `{"resourceVersion":"4"}`)
-	diff(t, "back from the dead", []any{"n3", edge1}, []any{network(risen), risen.header.Get("Location")})
+	risen := s.must(200, "POST", rollback, `{"to":"4"}`)
+	diff(t, "back from the dead", []any{"n3", []string{"created " + edge1}}, []any{network(), risen.effects(t)})
 
 	diff(t, "unknown version", parse(t, `{"type":"urn:meshwright:problem:not-found","title":"Not Found","status":404,
-		"detail":"version \"5\" of the cluster does not exist, or is no longer kept: see the object's history for its versions"}`),
-		s.must(404, "POST", rollback, `{"resourceVersion":"5"}`).problem(t))
-	diff(t, "shape", problemJSON(400, shapeDetail, "/resourceVersion", "is missing", "/version", "is not a known field"),
+		"detail":"cluster acme/edge-1 did not exist at revision 5: see its history"}`),
+		s.must(404, "POST", rollback, `{"to":"5"}`).problem(t))
+	diff(t, "shape", problemJSON(400, shapeDetail, "/to", "is missing", "/version", "is not a known field"),
 		s.must(400, "POST", rollback, `{"version":1}`).problem(t))
 }
 
@@ -47,14 +45,14 @@ func TestRollbackValidatesAgain(t *testing.T) {
 	old.Spec = &spec
 	s.as("", intent.Op{Method: intent.Put, Path: servicePath, Object: &old})
 	s.must(200, "PUT", servicePath, strings.Replace(serviceBody, `"port"`, `"globalName":"basket.example","port"`, 1))
-	diff(t, "illegal by now", problemJSON(422, `version 8 can't be written again: the service is invalid`,
-		"/resourceVersion", "/spec/port: must be from 1 to 65535, is 0"),
-		s.must(422, "POST", servicePath+"/rollback", `{"resourceVersion":"8"}`).problem(t))
+	diff(t, "illegal by now", problemJSON(422, `the service is invalid`,
+		"", objectName(servicePath)+"#/spec/port: must be from 1 to 65535, is 0"),
+		s.must(422, "POST", shortPath("rollback", servicePath), `{"to":"8"}`).problem(t))
 
 	s.must(201, "POST", servicesPath, `{"metadata":{"name":"cart"},"spec":{"app":"basket","appLabel":"app=cart","serviceName":"cart","globalName":"basket.shop.mesh.internal","port":8080,"protocol":"HTTP"}}`)
-	diff(t, "taken by now", problemJSON(409, `version 5 can't be written again: it conflicts with another intent`,
-		"/resourceVersion", `/spec/serviceName: host "basket.shop.mesh.internal" is claimed by `+objectName(servicesPath+"/cart")+`: choose another globalName, or add the port to that intent's ports`),
-		s.must(409, "POST", servicePath+"/rollback", `{"resourceVersion":"5"}`).problem(t))
+	diff(t, "taken by now", problemJSON(409, `it conflicts with another intent`,
+		"", objectName(servicePath)+`#/spec/serviceName: host "basket.shop.mesh.internal" is claimed by `+objectName(servicesPath+"/cart")+`: choose another globalName, or add the port to that intent's ports`),
+		s.must(409, "POST", shortPath("rollback", servicePath), `{"to":"5"}`).problem(t))
 }
 
 // TestRollbackKeepsPrivateKey checks that the history shows no private key, and that a
@@ -68,11 +66,12 @@ func TestRollbackKeepsPrivateKey(t *testing.T) {
 	s.must(200, "PUT", servicePath, exposed(cert1, key1))
 	s.must(200, "PUT", servicePath, exposed(cert2, key2))
 	answers := []string{
-		s.must(200, "GET", servicePath+"/history", "").body,
-		s.must(200, "POST", servicePath+"/rollback?dryRun=true", `{"resourceVersion":"9"}`).body,
-		s.must(200, "POST", servicePath+"/rollback", `{"resourceVersion":"9"}`).body,
-		s.must(200, "GET", servicePath+"/history", "").body,
+		s.must(200, "GET", shortPath("history", servicePath), "").body,
+		s.must(200, "POST", shortPath("rollback", servicePath)+"?dryRun=true", `{"to":"9"}`).body,
 	}
+	diff(t, "the results", parse(t, `[{"name":"`+objectName(servicePath)+`","path":"`+servicePath+`","effect":"replaced"}]`),
+		s.must(200, "POST", shortPath("rollback", servicePath), `{"to":"9"}`).member(t, "results"))
+	answers = append(answers, s.must(200, "GET", shortPath("history", servicePath), "").body)
 	for _, a := range answers {
 		if strings.Contains(a, secret1) || strings.Contains(a, secret2) || !strings.Contains(a, "sha256:") {
 			t.Errorf("a response has a key, or no fingerprint: %s", a)
@@ -100,12 +99,12 @@ func TestRestoreGroup(t *testing.T) {
 		s.do(write[0], write[1], write[2])
 	}
 	diff(t, "moments", 7, len(moments))
-	s.must(404, "POST", groupPath+"/restore", `{"to":`+s.currentRevision()+`}`)
+	s.must(404, "POST", shortPath("rollback", groupPath)+"?cascade=true", `{"to":`+s.currentRevision()+`}`)
 	for from := range moments {
 		for to, want := range moments {
-			s.must(200, "POST", groupPath+"/restore", `{"to":`+from+`}`)
+			s.must(200, "POST", shortPath("rollback", groupPath)+"?cascade=true", `{"to":`+from+`}`)
 			diff(t, "bundles at "+from, bundles[from], s.bundles(""))
-			s.must(200, "POST", groupPath+"/restore?confirm=true", `{"to":`+to+`}`)
+			s.must(200, "POST", shortPath("rollback", groupPath)+"?cascade=true&confirm=true", `{"to":`+to+`}`)
 			diff(t, "calls from "+from+" to "+to, want, calls())
 			s.must(204, "DELETE", groupPath+"?cascade=true", "")
 		}
@@ -116,9 +115,9 @@ func TestRestoreGroupTwice(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	body := `{"to":` + s.currentRevision() + `}`
-	s.must(200, "POST", groupPath+"/restore", body, "Idempotency-Key: k")
+	s.must(200, "POST", shortPath("rollback", groupPath)+"?cascade=true", body, "Idempotency-Key: k")
 	s.must(201, "PUT", canaryPath, canary)
-	s.must(200, "POST", groupPath+"/restore", body, "Idempotency-Key: k")
+	s.must(200, "POST", shortPath("rollback", groupPath)+"?cascade=true", body, "Idempotency-Key: k")
 	s.must(200, "GET", canaryPath, "")
 }
 
@@ -131,7 +130,17 @@ func TestRestoreClientKeepsService(t *testing.T) {
 	s.must(200, "PUT", edge1+"?confirm=true", `{"metadata":{"name":"edge-1"},"spec":{"gateways":[{"name":"ingressgateway","role":"ingress","addresses":["203.0.113.1"]}]}}`)
 	s.must(200, "PUT", servicePath+"?confirm=true", strings.Replace(serviceBody, `"HTTP"`, `"HTTP","externalSupport":true,"externalName":"basket.example"`, 1))
 	s.must(200, "PUT", clientPath+"?confirm=true", `{"metadata":{"name":"web"},"spec":{"app":"web","appLabel":"app=web","namespaces":[],"cidrs":["192.0.2.0/24"]}}`)
-	s.must(200, "POST", clientPath+"/restore?confirm=true", `{"to":`+earlier+`}`)
+	s.must(200, "POST", shortPath("rollback", clientPath)+"?confirm=true", `{"to":`+earlier+`}`)
 	spec := s.must(200, "GET", servicePath, "").member(t, "spec").(map[string]any)
 	diff(t, "the service", []any{"basket.example", map[string]any{"clientsOnly": true}}, []any{spec["externalName"], spec["external"]})
+}
+
+// TestEditorRestoresDeletedService checks that a rollback needs no admin, although it restores what the server had assigned.
+func TestEditorRestoresDeletedService(t *testing.T) {
+	s, issuer := startWithAccess(t)
+	editor := s.withToken(issuer.Token("editor"))
+	earlier := editor.must(200, "GET", basketURL, "")
+	editor.must(200, "DELETE", basketURL, "")
+	editor.must(200, "POST", "/v2/rollback/services/basket", `{"to":`+earlier.header.Get("Meshwright-Revision")+`}`)
+	diff(t, "the document", earlier.body, editor.must(200, "GET", basketURL, "").body)
 }

@@ -257,7 +257,7 @@ func startWaitingRollouts(t testing.TB, groups, services int) (write func()) {
 		count++
 		bank.must(200, "POST", "/v2/transactions", tx(putService("bank", "api", fmt.Sprintf(`,"globalName":"v%d.bank.example"`, count))...))
 		s.waitForSnapshots()
-		bank.must(200, "GET", groupOf("bank", "api")+"/status", "")
+		bank.must(200, "GET", shortPath("status", groupOf("bank", "api")), "")
 	}
 	write()
 	return write

@@ -83,7 +83,7 @@ func TestRolloutReverted(t *testing.T) {
 	s.fleet()
 	old, client := s.bundles(""), s.must(200, "GET", clientPath, "").body
 	s.must(202, "DELETE", clientPath+withStrategy(`{"waves":[{"percent":100}]}`)+"&cascade=true", "")
-	s.must(409, "POST", groupPath+"/restore", `{"to":`+s.currentRevision()+`}`)
+	s.must(409, "POST", shortPath("rollback", groupPath)+"?cascade=true", `{"to":`+s.currentRevision()+`}`)
 	s.must(200, "PUT", clientPath, client)
 	diff(t, "bundles", old, s.bundles(""))
 }

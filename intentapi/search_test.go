@@ -23,15 +23,13 @@ func TestSearchByName(t *testing.T) {
 	}
 	client, none := parse(t, `[{"path":"`+clientPath+`","kind":"Client"}]`), parse(t, `[]`)
 	for query, want := range map[string]any{
-		"kind=Client&name=basket/web":                           client,
-		"kind=Client&name=web&project=shop&group=production":    client,
-		"kind=Client&name=web&group=store/v1/production":        client,
-		"kind=Client&name=bas&match=prefix":                     client,
-		"kind=Client&name=wbe&match=similar":                    client,
-		"kind=Client&name=eb":                                   none,
-		"kind=Client&name=web&project=bank":                     none,
-		"kind=Client&name=web&group=staging":                    none,
-		"kind=InboundIntent&name=web&match=similar&absent=true": none,
+		"kind=Client&name=basket/web":                        client,
+		"kind=Client&name=web&project=shop&group=production": client,
+		"kind=Client&name=web&group=store/v1/production":     client,
+		"kind=Client&name=bas&match=prefix":                  client,
+		"kind=Client&name=eb":                                none,
+		"kind=Client&name=web&project=bank":                  none,
+		"kind=Client&name=web&group=staging":                 none,
 	} {
 		diff(t, query, want, search("viewer", query))
 		diff(t, query+" of another project", none, search("viewer-elsewhere", query))

@@ -21,7 +21,7 @@ import (
 func (s *server) states(path string) map[string]string {
 	s.t.Helper()
 	out := map[string]string{}
-	for _, c := range s.must(200, "GET", path+"/status", "").decoded(s.t).(map[string]any)["clusters"].([]any) {
+	for _, c := range s.must(200, "GET", shortPath("status", path), "").decoded(s.t).(map[string]any)["clusters"].([]any) {
 		on := c.(map[string]any)
 		out[on["cluster"].(string)] = on["state"].(string)
 	}
@@ -33,12 +33,12 @@ func (s *server) states(path string) map[string]string {
 func TestStatusOfSameService(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	alone := s.must(200, "GET", servicePath+"/status", "").decoded(t).(map[string]any)
+	alone := s.must(200, "GET", shortPath("status", servicePath), "").decoded(t).(map[string]any)
 	diff(t, "alone", nil, alone["sameService"])
 	more := servicePath + "-more"
 	s.must(201, "PUT", more, strings.NewReplacer(`"name":"basket"`, `"name":"basket-more"`, "8080", "8081").Replace(serviceBody))
 	for path, other := range map[string]string{servicePath: more, more: servicePath} {
-		status := s.must(200, "GET", path+"/status", "").decoded(t).(map[string]any)
+		status := s.must(200, "GET", shortPath("status", path), "").decoded(t).(map[string]any)
 		diff(t, "same service", []any{other}, status["sameService"])
 		var kinds []string
 		for _, c := range status["clusters"].([]any) {
@@ -81,7 +81,7 @@ func TestStatus(t *testing.T) {
 		edge.Acknowledged(name, snap.Resources(typ.ID).Version())
 	}
 	diff(t, "rejected", "Rejected", s.states(servicePath)["acme/edge-1"])
-	status := s.must(200, "GET", edge1+"/status", "").decoded(t).(map[string]any)
+	status := s.must(200, "GET", shortPath("status", edge1), "").decoded(t).(map[string]any)
 	diff(t, "connectivity", "Connected", status["connectivity"])
 	diff(t, "types behind", 1.0, status["lag"].(map[string]any)["types"])
 	for _, name := range names {
@@ -90,7 +90,7 @@ func TestStatus(t *testing.T) {
 	}
 	diff(t, "acknowledged", map[string]string{"acme/edge-1": "InSync", "acme/edge-2": "Pending"}, s.states(servicePath))
 	diff(t, "with the group's namespace", map[string]string{"acme/edge-1": "InSync", "acme/edge-2": "Pending"}, s.states(groupPath))
-	status = s.must(200, "GET", edge1+"/status", "").decoded(t).(map[string]any)
+	status = s.must(200, "GET", shortPath("status", edge1), "").decoded(t).(map[string]any)
 	diff(t, "lag", parse(t, `{"types":0}`), status["lag"])
 	for _, typ := range status["types"].([]any) {
 		m := typ.(map[string]any)
@@ -99,7 +99,7 @@ func TestStatus(t *testing.T) {
 		}
 	}
 	edge.Close()
-	diff(t, "after the connection", "Disconnected", s.must(200, "GET", edge1+"/status", "").member(t, "connectivity"))
+	diff(t, "after the connection", "Disconnected", s.must(200, "GET", shortPath("status", edge1), "").member(t, "connectivity"))
 	fleet = s.must(200, "GET", "/v2/status", "").decoded(t).(map[string]any)
 	diff(t, "fleet", parse(t, `{"total":2,"connected":0,"disconnected":1,"neverSeen":1,"behind":1,"withProblems":0,"unknown":0,"needsAttention":2}`), fleet["clusters"])
 	if fleet["oldestUnacknowledgedRevision"] == nil || fleet["needsAttention"].([]any)[1].(map[string]any)["cluster"] != "acme/edge-2" {
@@ -110,7 +110,7 @@ func TestStatus(t *testing.T) {
 func TestIntentStatus(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	report := s.must(200, "GET", accessPath+"/status", "").decoded(t).(map[string]any)
+	report := s.must(200, "GET", shortPath("status", accessPath), "").decoded(t).(map[string]any)
 	if len(report["clusters"].([]any)) == 0 {
 		t.Errorf("the access point concerns no cluster: %v", report)
 	}
@@ -121,7 +121,7 @@ func TestIntentStatus(t *testing.T) {
 	// A cluster that gets only bundles never acknowledges anything.
 	s.must(200, "PUT", edge1, `{"metadata":{"name":"edge-1"},"spec":{"network":"n1","delivery":"bundle","gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.1"]}]}}`)
 	diff(t, "only the bundle", "Pending", s.states(servicePath)["acme/edge-1"])
-	status := s.must(200, "GET", edge1+"/status", "").decoded(t).(map[string]any)
+	status := s.must(200, "GET", shortPath("status", edge1), "").decoded(t).(map[string]any)
 	diff(t, "lag with only bundles", parse(t, `{"types":0}`), status["lag"])
 
 	// A gateway without an address is a problem.
@@ -129,7 +129,7 @@ func TestIntentStatus(t *testing.T) {
 	s.must(200, "PUT", groupPath+"?confirm=true", `{"metadata":{"name":"production"},"spec":{"namespace":"shop","placements":[
 		{"app":"basket","clusters":[{"clusterProvider":"acme","cluster":"edge-3"}]},
 		{"app":"web","clusters":[{"clusterProvider":"acme","cluster":"edge-2"}]}],"serviceAccounts":{"web":"web"}}}`)
-	report = s.must(200, "GET", servicePath+"/status", "").decoded(t).(map[string]any)
+	report = s.must(200, "GET", shortPath("status", servicePath), "").decoded(t).(map[string]any)
 	problems := 0
 	for _, c := range report["clusters"].([]any) {
 		problems += len(c.(map[string]any)["problems"].([]any))
@@ -140,15 +140,15 @@ func TestIntentStatus(t *testing.T) {
 
 	// An app that runs on no cluster.
 	s.must(201, "POST", servicesPath, `{"metadata":{"name":"lone"},"spec":{"app":"lone","appLabel":"a=b","serviceName":"lone","port":1,"protocol":"TCP"}}`)
-	report = s.must(200, "GET", servicesPath+"/lone/status", "").decoded(t).(map[string]any)
+	report = s.must(200, "GET", shortPath("status", servicesPath+"/lone"), "").decoded(t).(map[string]any)
 	diff(t, "placed nowhere", parse(t, `[]`), report["clusters"])
 	if report["message"] == nil {
 		t.Error("the status has no message")
 	}
 	s.must(201, "POST", servicePath+"/clients", `{"metadata":{"name":"lone"},"spec":{"app":"lone","appLabel":"a=b","namespaces":[],"cidrs":[]}}`)
-	report = s.must(200, "GET", servicePath+"/clients/lone/status", "").decoded(t).(map[string]any)
+	report = s.must(200, "GET", shortPath("status", servicePath+"/clients/lone"), "").decoded(t).(map[string]any)
 	diff(t, "client placed nowhere", "its app lone runs on no registered cluster, so there is nothing to generate for its calls", report["message"])
-	s.must(404, "GET", servicesPath+"/none/status", "")
+	s.must(404, "GET", shortPath("status", servicesPath+"/none"), "")
 }
 
 // TestInstallerReports checks that the status of clusters and intents shows an
@@ -158,7 +158,7 @@ func TestInstallerReports(t *testing.T) {
 	s.fleet()
 	s.must(200, "PUT", edge1, `{"metadata":{"name":"edge-1"},"spec":{"network":"n1","delivery":"bundle","gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.1"]}]}}`)
 	installer := func() any {
-		return s.must(200, "GET", edge1+"/status", "").member(t, "installer")
+		return s.must(200, "GET", shortPath("status", edge1), "").member(t, "installer")
 	}
 	report := func(objects string) {
 		t.Helper()
@@ -189,7 +189,7 @@ func TestInstallerReports(t *testing.T) {
 	diff(t, "failed", []any{"Rejected", 1.0}, []any{installer().(map[string]any)["state"], installer().(map[string]any)["failed"]})
 	diff(t, "intent with a failed object", "Rejected", s.states(servicePath)["acme/edge-1"])
 	diff(t, "revision", revision, s.store.State().Revision())
-	diff(t, "lag", 1.0, s.must(200, "GET", edge1+"/status", "").member(t, "lag").(map[string]any)["types"])
+	diff(t, "lag", 1.0, s.must(200, "GET", shortPath("status", edge1), "").member(t, "lag").(map[string]any)["types"])
 
 	report(strings.Repeat(failed+",", 100) + failed)
 	diff(t, "many failures", []any{101.0, intent.MaxFailures}, []any{installer().(map[string]any)["failed"], len(installer().(map[string]any)["objects"].([]any))})
@@ -229,7 +229,7 @@ func TestAgentReports(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	agent := func() any { return s.must(200, "GET", edge1+"/status", "").member(t, "agent") }
+	agent := func() any { return s.must(200, "GET", shortPath("status", edge1), "").member(t, "agent") }
 	fleet := func() string { return s.attention()["acme/edge-1"] }
 	diff(t, "before any report", nil, agent())
 	diff(t, "fleet before any report", "", fleet())
@@ -252,7 +252,7 @@ func TestAgentReports(t *testing.T) {
 		{"kind":"Sidecar","namespace":"a","name":"b","message":"unknown field","state":"Dropped"}]`), got["unused"])
 	diff(t, "held back", "the update deletes 30 of 40 objects", got["heldBack"])
 	diff(t, "fleet", "Rejected the agent keeps an older configuration: the update deletes 30 of 40 objects", fleet())
-	status := s.must(200, "GET", servicePath+"/status", "").member(t, "clusters").([]any)[0].(map[string]any)
+	status := s.must(200, "GET", shortPath("status", servicePath), "").member(t, "clusters").([]any)[0].(map[string]any)
 	diff(t, "intent with an unused object", []any{"Rejected", "PeerAuthentication " + first.FullName() + ": istiod has another one"}, []any{status["state"], status["message"]})
 	metrics := s.must(200, "GET", "/metrics", "").body
 	for _, line := range []string{"meshwright_fleet_unused_objects 2", "meshwright_fleet_held_back_clusters 1"} {
@@ -288,7 +288,7 @@ func TestUnusedObjectsOfOthers(t *testing.T) {
 	}
 	got := map[string]int{}
 	for _, name := range []string{"viewer", "viewer-elsewhere", "installer", "edge"} {
-		status := s.withToken(issuer.Token(name)).must(200, "GET", edge1+"/status", "").decoded(t).(map[string]any)
+		status := s.withToken(issuer.Token(name)).must(200, "GET", shortPath("status", edge1), "").decoded(t).(map[string]any)
 		got[name] = len(status["agent"].(map[string]any)["unused"].([]any))
 	}
 	diff(t, "the unused objects that they see", map[string]int{"viewer": 1, "viewer-elsewhere": 0, "installer": 1, "edge": 0}, got)
@@ -300,7 +300,7 @@ func TestWaitForDelivery(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	held := make(chan reply, 1)
-	go func() { held <- s.do("GET", servicePath+"/status?wait=true", "") }()
+	go func() { held <- s.do("GET", shortPath("status", servicePath)+"?wait=true", "") }()
 	s.waitForHeldRequest()
 	for _, name := range []string{"edge-1", "edge-2"} {
 		if len(held) > 0 {
@@ -326,7 +326,7 @@ func TestWaitForDelivery(t *testing.T) {
 func TestWaitForDeliveryTimeout(t *testing.T) {
 	s := start(t, func(c *intentapi.Config, _ *raftstore.Config) { c.HoldTimeout = time.Millisecond })
 	s.fleet()
-	for _, c := range s.must(200, "GET", servicePath+"/status?wait=true", "").member(t, "clusters").([]any) {
+	for _, c := range s.must(200, "GET", shortPath("status", servicePath)+"?wait=true", "").member(t, "clusters").([]any) {
 		diff(t, "state", "Pending", c.(map[string]any)["state"])
 	}
 }
@@ -337,7 +337,9 @@ func TestAmbientStatus(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	path, at := intent.ClusterPath("acme", "edge-1"), time.Now()
-	warns := func(text string) bool { return strings.Contains(s.must(200, "GET", edge1+"/status", "").body, text) }
+	warns := func(text string) bool {
+		return strings.Contains(s.must(200, "GET", shortPath("status", edge1), "").body, text)
+	}
 	agentSees := func(plane intent.DataPlane) {
 		at = at.Add(time.Second)
 		report := intent.ClusterStatus{Cluster: path, Agent: &intent.AgentStatus{Acknowledgment: intent.Acknowledgment{At: at}, Report: &intent.AgentReport{DataPlane: plane}}}
@@ -416,7 +418,7 @@ func TestClusterStateOnAllRoutes(t *testing.T) {
 	s.acknowledgeAll(s.connect("edge-1", clusters.AgentProtocol), "edge-1")
 	s.agentReports(intent.AgentReport{AckError: "no istiod"})
 	want := map[string]string{"acme/edge-1": "Unverified no istiod", "acme/edge-2": "NeverSeen "}
-	diff(t, "the cluster", want["acme/edge-1"], describeState(s.must(200, "GET", edge1+"/status", "").decoded(t).(map[string]any)))
+	diff(t, "the cluster", want["acme/edge-1"], describeState(s.must(200, "GET", shortPath("status", edge1), "").decoded(t).(map[string]any)))
 	diff(t, "the intent", "Unverified", s.states(servicePath)["acme/edge-1"])
 	diff(t, "the fleet", want, s.attention())
 	(&fleetWatcher{t: t, events: s.stream(t.Context(), "/v2/status/watch")}).until(want)
@@ -437,7 +439,7 @@ func TestStatusWithoutMesh(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	path := s.fleetWithoutMesh()
-	report := s.must(200, "GET", path+"/status", "").decoded(t).(map[string]any)
+	report := s.must(200, "GET", shortPath("status", path), "").decoded(t).(map[string]any)
 	delete(report, "revision")
 	diff(t, "status", parse(t, `{"path":"`+path+`","warnings":[],"clusters":[
 		{"cluster":"acme/edge-1","state":"Pending","problems":[],

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/fleettest"
@@ -21,7 +22,7 @@ func (r reply) nextPage() string {
 // tablePages returns the pages of a table, following the Link headers.
 func (s *server) tablePages(query string) (pages []response.Table) {
 	s.t.Helper()
-	for next := "/v2/table?" + query; next != ""; {
+	for next := "/v2/table/" + query; next != ""; {
 		r := s.must(200, "GET", next, "")
 		var page response.Table
 		parseInto(s.t, r.body, &page)
@@ -45,28 +46,31 @@ func (s *server) column(query, name string) (cells []string) {
 
 func TestTablePages(t *testing.T) {
 	s := startChain(t, fleettest.Chain{Shops: 5})
-	all := s.column("kind=Client", "Name")
+	all := s.column("clients", "Name")
 	diff(t, "clients", 2*(fleettest.LocalServices+fleettest.CentralServices), len(all))
-	diff(t, "in pages", all, s.column("kind=Client&limit=7", "Name"))
-	diff(t, "full pages", 2, len(s.tablePages("kind=Client&limit=30")))
-	diff(t, "by label", []string{"dc-0", "dc-1"}, s.column("kind=Cluster&labelSelector=tier%3Ddc&limit=1", "Name"))
+	diff(t, "in pages", all, s.column("clients?limit=7", "Name"))
+	diff(t, "full pages", 2, len(s.tablePages("clients?limit=30")))
+	diff(t, "by label", []string{"dc-0", "dc-1"}, s.column("clusters?labelSelector=tier%3Ddc&limit=1", "Name"))
 	service := string(fleettest.ChainService("local-1"))
-	diff(t, "one service", []string{"5 clusters with tier=shop"}, s.column("path="+service, "Clusters"))
-	diff(t, "below it", []string{"local-1/local-2", "local-1/local-3"}, s.column("kind=Client&path="+service, "Name"))
-	diff(t, "a project without an object", []string{"retail"}, s.column("kind=Project", "Name"))
-	diff(t, "in a group", all, s.column("kind=Client&project=retail&group=prod", "Name"))
-	diff(t, "in another group", []string(nil), s.column("kind=Client&group=staging", "Name"))
-	diff(t, "only paths", parse(t, `{"columns":[],"rows":[{"path":"`+service+`","cells":[]}]}`), s.must(200, "GET", "/v2/table?omitCells=true&path="+service, "").decoded(t))
+	diff(t, "one service", []string{"5 clusters with tier=shop"}, s.column("services?path="+service, "Clusters"))
+	diff(t, "below it", []string{"local-1/local-2", "local-1/local-3"}, s.column("clients?path="+service, "Name"))
+	diff(t, "a project without an object", []string{"retail"}, s.column("projects", "Name"))
+	diff(t, "in a group", all, s.column("clients?project=retail&group=prod", "Name"))
+	diff(t, "in another group", []string(nil), s.column("clients?group=staging", "Name"))
+	diff(t, "only paths", parse(t, `{"columns":[],"rows":[{"path":"`+service+`","cells":[]}]}`), s.must(200, "GET", "/v2/table/services?omitCells=true&path="+service, "").decoded(t))
 	ofOtherKind := base64.RawURLEncoding.EncodeToString([]byte("1:/v2/projects/retail"))
-	for _, query := range []string{"kind=Rollout", "kind=KeySet", "kind=", "continue=x", "continue=" + ofOtherKind, "limit=0", "labelSelector=%21%21", "documents=1"} {
-		s.must(400, "GET", "/v2/table?"+query, "")
+	for _, query := range []string{"continue=x", "continue=" + ofOtherKind, "limit=0", "labelSelector=%21%21", "omitCells=1"} {
+		s.must(400, "GET", "/v2/table/services?"+query, "")
+	}
+	for _, kind := range []string{"rollouts", "keysets", "things"} {
+		s.must(404, "GET", "/v2/table/"+kind, "")
 	}
 }
 
 // TestTablePageEndsEarly lists more pairs of clients and clusters than one request may examine.
 func TestTablePageEndsEarly(t *testing.T) {
 	s := startChain(t, fleettest.Chain{Shops: 600})
-	pages, rows := s.tablePages("kind=Client"), 0
+	pages, rows := s.tablePages("clients"), 0
 	for _, page := range pages {
 		rows += len(page.Rows)
 	}
@@ -80,12 +84,12 @@ func TestTableHidesOtherProjects(t *testing.T) {
 		root.must(201, "PUT", "/v2/projects/"+project+"/composite-apps/default/v1/deployment-intent-groups/g", `{"metadata":{"name":"g"},"spec":{"namespace":"`+project+`"}}`)
 	}
 	shop, bank := s.withToken(issuer.Token("viewer")), s.withToken(issuer.Token("editor-elsewhere"))
-	diff(t, "all groups", []string{"archive", "bank", "shop", "zoo"}, root.column("kind=DeploymentIntentGroup", "Project"))
-	diff(t, "the groups of a tenant", []string{"shop"}, shop.column("kind=DeploymentIntentGroup", "Project"))
-	diff(t, "its projects", []string{"bank"}, bank.column("kind=Project", "Name"))
-	diff(t, "a full page that only hidden objects follow", 1, len(bank.tablePages("kind=DeploymentIntentGroup&limit=1")))
-	for _, query := range []string{"", "kind=Client", "kind=AccessPoint", "kind=RoleBinding", "project=shop", "path=" + servicePath, "kind=Project&path=/v2/projects/shop"} {
-		diff(t, query, parse(t, `{"columns":[],"rows":[]}`), bank.must(200, "GET", "/v2/table?documents=true&"+query, "").decoded(t))
+	diff(t, "all groups", []string{"archive", "bank", "shop", "zoo"}, root.column("groups", "Project"))
+	diff(t, "the groups of a tenant", []string{"shop"}, shop.column("groups", "Project"))
+	diff(t, "its projects", []string{"bank"}, bank.column("projects", "Name"))
+	diff(t, "a full page that only hidden objects follow", 1, len(bank.tablePages("groups?limit=1")))
+	for _, query := range []string{"services", "clients", "accesspoints", "rolebindings", "services?project=shop", "services?path=" + servicePath, "projects?path=/v2/projects/shop"} {
+		diff(t, query, parse(t, `{"columns":[],"rows":[]}`), bank.must(200, "GET", "/v2/table/"+query, "").decoded(t))
 	}
 }
 
@@ -95,9 +99,9 @@ func TestTableStates(t *testing.T) {
 	s.fleet()
 	check := func(when, wantService string) {
 		t.Helper()
-		diff(t, when, []string{wantService}, s.column("", "State"))
+		diff(t, when, []string{wantService}, s.column("services", "State"))
 		for _, kind := range []intent.Kind{intent.KindProject, intent.KindGroup, intent.KindTrafficGroup, intent.KindService, intent.KindClient, intent.KindAccessPoint} {
-			row := s.tablePages("kind=" + string(kind))[0].Rows[0]
+			row := s.tablePages(document.NounOf(kind).Plural)[0].Rows[0]
 			deliveries, inState := s.intentStatus(string(row.Path)).Clusters, 0
 			for _, d := range deliveries {
 				if d.State == row.State {
@@ -110,17 +114,17 @@ func TestTableStates(t *testing.T) {
 			if inState < len(deliveries) {
 				want += fmt.Sprintf(" on %d of %d", inState, len(deliveries))
 			}
-			diff(t, when+": "+string(kind), []string{want}, s.column("kind="+string(kind), "State"))
+			diff(t, when+": "+string(kind), []string{want}, s.column(document.NounOf(kind).Plural, "State"))
 		}
 	}
 	check("before any cluster has connected", "Pending")
-	diff(t, "the clusters", []string{"NeverSeen", "NeverSeen"}, s.column("kind=Cluster", "State"))
+	diff(t, "the clusters", []string{"NeverSeen", "NeverSeen"}, s.column("clusters", "State"))
 	first := s.connect("edge-1", "sotw")
 	s.confirmAll(first, "edge-1")
 	check("when one has confirmed", "Pending on 1 of 2")
 	s.visit("edge-2")
 	check("when the other has confirmed and left", "InSync")
-	diff(t, "the clusters then", []string{"InSync", "Disconnected"}, s.column("kind=Cluster", "State"))
+	diff(t, "the clusters then", []string{"InSync", "Disconnected"}, s.column("clusters", "State"))
 
 	// The absent cluster keeps the objects of an app that has moved away.
 	s.must(200, "PUT", groupPath+"?confirm=true", `{"metadata":{"name":"production"},"spec":{"namespace":"shop","serviceAccounts":{"web":"web"},"placements":[
@@ -132,7 +136,7 @@ func TestTableStates(t *testing.T) {
 
 	s.must(200, "PUT", groupPath+"?confirm=true", `{"metadata":{"name":"production"},"spec":{"namespace":"shop"}}`)
 	s.confirmAll(first, "edge-1")
-	diff(t, "without placements", []any{[]string{"on no cluster"}, response.State("")}, []any{s.column("", "State"), s.tablePages("")[0].Rows[0].State})
+	diff(t, "without placements", []any{[]string{"on no cluster"}, response.State("")}, []any{s.column("services", "State"), s.tablePages("services")[0].Rows[0].State})
 }
 
 // TestTableBuildsServiceOnce checks that the row of a client costs much less than the configuration of its service.
@@ -140,7 +144,7 @@ func TestTableBuildsServiceOnce(t *testing.T) {
 	const clients = 100
 	s := start(t)
 	s.transact(200, "", chainClusters("dc", 9000, 1), chainClusters("shop", 0, 1), placeChainApps("dc", "shop"), putChainService(chainService, ""), chainClients(chainService, clients, 0))
-	table := testing.AllocsPerRun(1, func() { diff(t, "status", 200, s.raw("GET", "/v2/table?kind=Client", "").status) })
+	table := testing.AllocsPerRun(1, func() { diff(t, "status", 200, s.raw("GET", "/v2/table/clients", "").status) })
 	build := testing.AllocsPerRun(1, func() { s.snapshots.Build(s.store.State(), clustersPath+"/dc-9000") })
 	if table/clients > build/4 {
 		t.Errorf("a row takes %.0f allocations, and the configuration takes %.0f", table/clients, build)

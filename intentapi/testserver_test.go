@@ -17,6 +17,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
+	"github.com/meshwright/meshwright/api/document"
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/clusters/delivery"
 	"github.com/meshwright/meshwright/intentapi"
@@ -301,6 +303,12 @@ func diff(t testing.TB, what string, want, got any) {
 		t.Errorf("%s (-want +got):\n%s", what, d)
 	}
 }
+
+// shortPath returns the URL of an operation, such as "status", on the object at a storage path.
+func shortPath(operation, path string) string { return document.URLPath(operation, intent.Path(path)) }
+
+// documentAt returns the JSON body of the object at a path as a document, which does not replace the object's children.
+func documentAt(path, body string) string { return `{"anchor":"` + path + `",` + body[1:] + "\n" }
 
 // Paths that most tests use.
 const (

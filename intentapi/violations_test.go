@@ -95,7 +95,7 @@ func TestInvalidInput(t *testing.T) {
 			problemJSON(400, shapeDetail, "/spec/port", "must be a whole number, is null"),
 		},
 		{
-			"no name in a PUT", "PUT", servicePath, strings.Replace(serviceBody, `"name":"basket"`, "", 1), nil,
+			"no name in a POST", "POST", servicesPath, strings.Replace(serviceBody, `"name":"basket"`, "", 1), nil,
 			problemJSON(400, shapeDetail, "/metadata/name", "is missing"),
 		},
 		{

@@ -2,11 +2,11 @@ package client_test
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"log"
 	"time"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/intentapi/client"
 )
@@ -21,17 +21,16 @@ func Example() {
 	defer c.Close()
 
 	path := intent.ClusterPath("edge", "shop-1")
-	body := json.RawMessage(`{"metadata": {"name": "shop-1", "labels": {"tier": "shop"}}, "spec": {}}`)
-	transaction := client.Transactions([]client.Operation{{Method: intent.Put, Path: string(path), Body: body}})[0]
+	files := []document.File{{Data: []byte("{apiVersion: meshwright.io/v1, kind: Cluster, metadata: {name: shop-1, labels: {tier: shop}}}")}}
 
-	preview, err := c.Preview(ctx, transaction)
+	dryRun, err := c.Apply(ctx, files, client.ApplyOptions{WriteOptions: client.WriteOptions{DryRun: true}})
 	if err != nil {
 		log.Fatal(err)
 	}
-	for _, diff := range preview.Clusters {
+	for _, diff := range dryRun.Preview.Clusters {
 		fmt.Println(diff.Cluster, "would get", len(diff.Added), "objects")
 	}
-	if _, err := c.Apply(ctx, transaction); err != nil {
+	if _, err := c.Apply(ctx, files, client.ApplyOptions{}); err != nil {
 		log.Fatal(err)
 	}
 

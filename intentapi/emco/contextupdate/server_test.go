@@ -24,6 +24,8 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/meshwright/meshwright/api/contextupdatepb"
+	"github.com/meshwright/meshwright/api/document"
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/cmd/meshwright/node"
 	"github.com/meshwright/meshwright/intentapi/emco/emcotest"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
@@ -430,7 +432,7 @@ func TestCredentials(t *testing.T) {
 			t.Errorf("a large request of caller %q: %v, want %v", name, err, want)
 		}
 	}
-	if _, history := f.call("GET", groupURL("blue")+"/history", ""); !strings.Contains(history, `"emco"`) {
+	if _, history := f.call("GET", document.URLPath("history", intent.Path(groupURL("blue"))), ""); !strings.Contains(history, `"emco"`) {
 		t.Errorf("the history of the group does not name the orchestrator: %s", history)
 	}
 

@@ -1,0 +1,224 @@
+package intentapi_test
+
+import (
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/intentapi"
+	"github.com/meshwright/meshwright/raftstore"
+)
+
+const guestBody = `{"metadata":{"name":"guest"},"spec":{"app":"web","appLabel":"app=guest","namespaces":[],"cidrs":[]}}`
+
+// basketURL is the short path of the fleet's service, and webEntry is its client as a document lists it.
+const (
+	basketURL = "/v2/documents/services/basket"
+	webEntry  = `{"name":"web","accessPoints":[{"name":"read","action":"ALLOW","url":["/basket/*"],"access":["GET"]}]}`
+)
+
+// basketDocument returns the document of the fleet's service with some clients.
+func basketDocument(clients string) string {
+	return `{"apiVersion":"meshwright.io/v1","kind":"Service","metadata":{"name":"basket","project":"shop","group":"store/v1/production","trafficGroup":"traffic"},` +
+		`"spec":{"port":8080,"clients":[` + clients + "]}}\n"
+}
+
+// groupDocuments returns the documents of some empty groups, one on each line.
+func groupDocuments(project string, names ...string) string {
+	var text strings.Builder
+	for _, name := range names {
+		fmt.Fprintf(&text, `{"apiVersion":"meshwright.io/v1","kind":"Group","metadata":{"name":%q,"project":%q}}`+"\n", name, project)
+	}
+	return text.String()
+}
+
+// multipartBody returns a body for multipartHeader. The arguments are the name and the content of each file.
+func multipartBody(files ...string) (body string) {
+	for file := range slices.Chunk(files, 2) {
+		body += "--b\r\nContent-Disposition: form-data; name=file; filename=\"" + file[0] + "\"\r\n\r\n" + file[1] + "\r\n"
+	}
+	return body + "--b--\r\n"
+}
+
+const multipartHeader = "Content-Type: multipart/form-data; boundary=b"
+
+// report returns the results of a write of documents, or else its status and errors, one on each line.
+func (r reply) report(t testing.TB) string {
+	t.Helper()
+	var body struct {
+		Results []response.OperationResult
+		Detail  string
+		Errors  []field.Violation
+	}
+	parseInto(t, r.body, &body)
+	var lines []string
+	if r.status != http.StatusOK {
+		lines = append(lines, fmt.Sprint(r.status, " ", body.Detail))
+	}
+	for _, v := range body.Errors {
+		lines = append(lines, v.String())
+	}
+	for _, result := range body.Results {
+		lines = append(lines, string(result.Effect)+" "+result.Name)
+	}
+	return strings.Join(lines, "\n")
+}
+
+// effects returns the effect and path of each result of a transaction.
+func (r reply) effects(t *testing.T) (out []string) {
+	var done response.Transaction
+	parseInto(t, r.body, &done)
+	for _, result := range done.Results {
+		out = append(out, string(result.Effect)+" "+string(result.Path))
+	}
+	return out
+}
+
+func TestUnlistedChildrenAreDeleted(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	keep := basketDocument(webEntry)
+	diff(t, "all are listed", []string{"unchanged " + servicePath, "unchanged " + clientPath, "unchanged " + accessPath}, s.must(200, "POST", "/v2/apply", keep).effects(t))
+
+	before := s.store.State().Revision()
+	replace := basketDocument("") + documentAt(guestPath, guestBody)
+	diff(t, "none is listed", []string{"unchanged " + servicePath, "created " + servicePath + "/clients/guest", "deleted " + accessPath, "deleted " + clientPath},
+		s.must(200, "POST", "/v2/apply?confirm=true", replace, "Idempotency-Key: k").effects(t))
+	diff(t, "revision", before+1, s.store.State().Revision())
+
+	s.must(201, "PUT", clientPath, `{"metadata":{"name":"web"},"spec":{"app":"web","appLabel":"app=web","namespaces":[],"cidrs":[]}}`)
+	first := (before + 1).String()
+	diff(t, "a repeated request", parse(t, `{"revision":`+first+`,"results":[],"warnings":["a request with this Idempotency-Key was already carried out at revision `+first+`"]}`),
+		s.must(200, "POST", "/v2/apply?confirm=true", replace, "Idempotency-Key: k").decoded(t))
+	s.must(200, "GET", clientPath, "")
+	s.must(409, "POST", "/v2/apply?confirm=true", keep, "Idempotency-Key: k")
+	s.must(409, "POST", "/v2/delete", replace, "Idempotency-Key: k")
+}
+
+// TestReplacementMissesNoChild sends the replacement to a node that has not seen the latest client.
+func TestReplacementMissesNoChild(t *testing.T) {
+	store := &faultyStore{}
+	s := start(t, func(c *intentapi.Config, _ *raftstore.Config) { c.Store = store })
+	s.fleet()
+	behind := s.store.State()
+	s.must(201, "PUT", servicePath+"/clients/guest", guestBody)
+	store.paused.Store(behind)
+	diff(t, "effects", []string{"unchanged " + servicePath, "unchanged " + clientPath, "unchanged " + accessPath, "deleted " + servicePath + "/clients/guest"},
+		s.must(200, "POST", "/v2/apply?confirm=true", basketDocument(webEntry)).effects(t))
+}
+
+// TestRepeatedApplyAuditsNoDeletions checks that the empty transaction of a repeated request does not replace any children.
+func TestRepeatedApplyAuditsNoDeletions(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	for range 2 {
+		request := httptest.NewRequestWithContext(t.Context(), "POST", "/v2/apply", strings.NewReader(basketDocument(webEntry+`,"guest"`)))
+		request.Header.Set("Idempotency-Key", "k")
+		s.handler.ServeHTTP(httptest.NewRecorder(), request) // returns after the request is logged
+	}
+	if log := s.log.String(); !strings.Contains(log, "PUT "+guestPath) || strings.Contains(log, "DELETE ") {
+		t.Errorf("the log should contain the new client, and no deletion:\n%s", log)
+	}
+}
+
+// TestLargeApplyIsAtomic applies more objects than POST /v2/transactions accepts.
+func TestLargeApplyIsAtomic(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	before, documents := s.store.State().Revision(), basketDocument("")
+	for i := range intent.MaxOps {
+		documents += documentAt(fmt.Sprint(tgPath, i), `{"spec":{}}`)
+	}
+	s.must(409, "POST", "/v2/apply?confirm=true", documents+documentAt(servicesPath+"/absent/clients/guest", guestBody))
+	diff(t, "revision after the rejection", before, s.store.State().Revision())
+	diff(t, "the last results", []string{"unchanged " + servicePath, "deleted " + accessPath, "deleted " + clientPath},
+		s.must(200, "POST", "/v2/apply?confirm=true", documents).effects(t)[intent.MaxOps:])
+	diff(t, "revision", before+1, s.store.State().Revision())
+}
+
+func TestApplyAndDeleteFormats(t *testing.T) {
+	s := start(t)
+	a, b := groupDocuments("shop", "a"), groupDocuments("shop", "b")
+	stream := "apiVersion: meshwright.io/v1\nkind: Group\nmetadata: {name: a, project: shop}\n---\n" + b
+	for name, c := range map[string]struct{ header, body string }{
+		"curl's default": {"Content-Type: application/x-www-form-urlencoded", stream},
+		"YAML":           {"Content-Type: application/yaml", stream},
+		"JSON":           {"Content-Type: application/json", "[\t" + a + "," + b + "]"},
+		"NDJSON":         {"Content-Type: application/x-ndjson", a + b},
+		"List":           {"Content-Type: application/json", `{"kind":"List","items":[` + a + "," + b + "]}"},
+		"files":          {multipartHeader, multipartBody("a.json", a, "b.json", b)},
+	} {
+		diff(t, name, "created group shop/a\ncreated group shop/b", s.do("POST", "/v2/apply", c.body, c.header).report(t))
+		diff(t, name, "deleted group shop/b\ndeleted group shop/a", s.do("POST", "/v2/delete", c.body, c.header).report(t))
+	}
+	s.must(404, "POST", "/v2/delete", a)
+	diff(t, "an absent object", "", s.do("POST", "/v2/delete?ignoreAbsent=true", a).report(t))
+}
+
+const catalogDocument = `apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: catalog, project: shop, group: prod}
+spec:
+  port: 8080
+  clients:
+  - name: frontend
+    allow: [GET /items]
+`
+
+func TestApplyLocatesErrors(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	before := s.store.State()
+	for _, c := range []struct{ old, mistake, want string }{
+		{"allow:", "alow:", "400 the documents are invalid\nshop/catalog.yaml:8 (document 1): spec.clients[0].alow: is not a known field: did you mean allow?"},
+		{"8080", "0", "422 the documents are invalid\nshop/catalog.yaml:5 (document 1): spec.port: must be from 1 to 65535, is 0"},
+		{"prod", "prd", "404 group shop/prd not found\nshop/catalog.yaml:3 (document 1): metadata.group: correct metadata.project and metadata.group, or add a document of the kind Group"},
+		{"8080", "8080\n  globalName: basket.shop.mesh.internal", "409 service shop/prod/catalog: it conflicts with another intent\nshop/catalog.yaml:6 (document 1): spec.globalName: " +
+			`host "basket.shop.mesh.internal" is claimed by ` + objectName(servicePath) + ": choose another globalName, or add the port to that intent's ports"},
+	} {
+		body := multipartBody("shop/catalog.yaml", strings.Replace(catalogDocument, c.old, c.mistake, 1), "group.json", groupDocuments("shop", "prod"))
+		diff(t, c.mistake, c.want, s.do("POST", "/v2/apply", body, multipartHeader).report(t))
+	}
+	diff(t, "the store is unchanged", true, s.store.State() == before)
+}
+
+// TestApplyHidesOtherProjects checks that a tenant gets the same response whether or not a foreign object exists.
+func TestApplyHidesOtherProjects(t *testing.T) {
+	s, issuer := startWithAccess(t)
+	root, bank := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("editor-elsewhere"))
+	documents := groupDocuments("bank", "own") + basketDocument("")
+	responses := func() (out []string) {
+		for _, path := range []string{"/v2/apply?set=bank", "/v2/apply?dryRun=true", "/v2/delete?ignoreAbsent=true"} {
+			out = append(out, bank.must(403, "POST", path, documents).report(t))
+		}
+		return out
+	}
+	root.must(200, "POST", "/v2/apply?set=shop", basketDocument(webEntry))
+	whilePresent := responses()
+	root.must(204, "DELETE", groupPath+"?cascade=true", "")
+	diff(t, "responses", whilePresent, responses())
+	bank.must(404, "GET", "/v2/documents/groups/own", "")
+}
+
+func TestDocumentsOfServerObjects(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	for path, want := range map[string]string{"/v2/apply": " is written by the server only", "/v2/delete": " can't be deleted"} {
+		diff(t, path, "400 the documents are invalid\nline 1 (document 1): "+objectName(agentPath)+want,
+			s.do("POST", path, documentAt(agentPath, `{"spec":{}}`)).report(t))
+	}
+}
+
+func TestApplyLimitsTenants(t *testing.T) {
+	s, issuer := startWithAccess(t)
+	large := groupDocuments("shop", "a") + "# " + strings.Repeat("x", 4<<20)
+	diff(t, "a tenant", "413 the documents exceed the limit of 4 MiB, 524288 values or 10000 objects for one request: apply them in several sets",
+		s.withToken(issuer.Token("editor")).do("POST", "/v2/apply", large).report(t))
+	diff(t, "an admin", "created group shop/a", s.withToken(issuer.Token("root")).do("POST", "/v2/apply", large).report(t))
+}
