@@ -2,11 +2,11 @@ package snapshot
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 
 	"google.golang.org/protobuf/proto"
 	networking "istio.io/api/networking/v1alpha3"
+	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/meshwright/meshwright/snapshot/generate"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -66,13 +66,18 @@ func retainHosts(old, next *ResourceSet) (kept []resource.Change) {
 			continue
 		}
 		spec := specOf[*networking.ServiceEntry](o)
-		if generate.HasNoEndpoints(spec) && spec.Location == networking.ServiceEntry_MESH_INTERNAL { // it would hide a Kubernetes service that starts to run here
+		isInMesh := spec.Location == networking.ServiceEntry_MESH_INTERNAL
+		if generate.HasNoEndpoints(spec) && isInMesh { // it would hide a Kubernetes service that starts to run here
 			continue
 		}
 		namespaces := resource.VisibleNamespaces(o.Namespace, spec.ExportTo)
 		if e := now.byName[name]; e != nil && slices.Equal(e.spec.Hosts, spec.Hosts) {
 			now.addMissingExports(e, namespaces)
 			e.addMissingLabels(spec)
+			// An EnvoyFilter may still turn the host into an aggregate, which Envoy rejects for a STATIC entry.
+			if spec.Resolution == networking.ServiceEntry_DNS && e.spec.Resolution == networking.ServiceEntry_STATIC && isInMesh && !generate.HasNoEndpoints(e.spec) {
+				e.spec.Resolution, e.changed = spec.Resolution, true
+			}
 		}
 		hosts := slices.DeleteFunc(slices.Clone(spec.Hosts), func(host string) bool {
 			lost := slices.ContainsFunc(namespaces, func(ns string) bool { return len(now.visibleTo(ns, host)) == 0 })
@@ -138,14 +143,13 @@ func (e *newerEntry) addMissingLabels(from *networking.ServiceEntry) {
 		if len(same) == 0 || len(was.Labels) == 0 {
 			continue
 		}
-		i := slices.IndexFunc(same, func(ep *networking.WorkloadEntry) bool { return generate.CanMergeLabels(ep.Labels, was.Labels) })
+		i := slices.IndexFunc(same, func(ep *networking.WorkloadEntry) bool { return !labels.Conflicts(ep.Labels, was.Labels) })
 		if i < 0 {
 			i, same = len(same), append(same, proto.CloneOf(same[0]))
 			same[i].Labels, e.spec.Endpoints = nil, append(e.spec.Endpoints, same[i])
 		}
-		labels := maps.Clone(was.Labels)
-		maps.Copy(labels, same[i].Labels)
-		same[i].Labels, e.changed = labels, e.changed || len(labels) > len(same[i].Labels)
+		merged := labels.Merge(was.Labels, same[i].Labels)
+		same[i].Labels, e.changed = merged, e.changed || len(merged) > len(same[i].Labels)
 	}
 }
 

@@ -37,10 +37,9 @@ type AppPods struct {
 
 // RetainedService has the parts of a server name (SNI) that a service has lost.
 type RetainedService struct {
-	Name    string        `json:"name"`           // its current serviceName
-	Host    string        `json:"host,omitempty"` // its former global name
-	Ports   []ServicePort `json:"ports,omitempty"`
-	Subsets []Subset      `json:"subsets,omitempty"`
+	Name    string   `json:"name"`           // its current serviceName
+	Host    string   `json:"host,omitempty"` // the host by which gateways knew it before
+	Subsets []Subset `json:"subsets,omitempty"`
 }
 
 func (*DrainingRouteSpec) normalize() {}

@@ -169,17 +169,12 @@ func addRemovedServers(r *intent.DrainingRouteSpec, old, next *state.State, rela
 	}
 }
 
-// addRemovedNames adds the global name, the ports and the subsets that the service of a service intent loses.
+// addRemovedNames adds the gateway host and the versions that the service of a service intent loses.
 func addRemovedNames(r *intent.DrainingRouteSpec, old, next *state.State, was, is *intent.Object) {
 	spec := intent.MergeServiceSpecs(next.IntentsOfService(is))
 	service := intent.RetainedService{Name: spec.ServiceName}
-	if host := old.Host(was); next.CanRetainHost(is, host) {
+	if host := old.GatewayHost(was); next.CanRetainHost(is, host) {
 		service.Host = host
-	}
-	for _, port := range intent.MergeServiceSpecs(old.IntentsOfService(was)).AllPorts() {
-		if spec.CanRetainPort(port) {
-			service.Ports = append(service.Ports, port)
-		}
 	}
 	known := subsetsOf(next, is)
 	for _, subset := range subsetsOf(old, was) {
@@ -187,18 +182,19 @@ func addRemovedNames(r *intent.DrainingRouteSpec, old, next *state.State, was, i
 			service.Subsets, known = append(service.Subsets, subset), append(known, subset)
 		}
 	}
-	if service.Host != "" || len(service.Ports)+len(service.Subsets) > 0 {
+	if service.Host != "" || len(service.Subsets) > 0 {
 		r.Services = append(r.Services, service)
 	}
 }
 
-// subsetsOf returns the subsets that callers of a service intent's service may ask for.
-func subsetsOf(s *state.State, service *intent.Object) []intent.Subset {
-	spec := intent.MergeServiceSpecs(s.IntentsOfService(service))
-	hasWeights := spec.HasLocality() && spec.TrafficPolicy.Locality.Mode == "weighted"
-	out := (&intent.RoutingRuleSpec{}).Subsets(hasWeights)
+// subsetsOf returns the versions of a service that callers may ask a gateway for.
+func subsetsOf(s *state.State, service *intent.Object) (out []intent.Subset) {
 	for rule := range s.RulesOfService(service) {
-		out = append(out, rule.RoutingRuleSpec().Subsets(hasWeights)...)
+		for _, subset := range rule.RoutingRuleSpec().Subsets() {
+			if subset.Version != nil {
+				out = append(out, intent.Subset{Version: subset.Version})
+			}
+		}
 	}
 	return out
 }

@@ -72,12 +72,11 @@ func (s *State) FormerServers(r *intent.DrainingRouteSpec) []intent.Path {
 }
 
 // hostIndexes are the classes of the index by which an intent gives a host a meaning.
-var hostIndexes = []Index{ByHost, ByExternalServiceHost, ByEntryHost, ByRuleHost}
+var hostIndexes = []Index{ByHost, ByGatewayHost, ByExternalServiceHost, ByEntryHost, ByRuleHost}
 
-// CanRetainHost reports whether a former global name of a service intent's service has no other meaning. The
-// Kubernetes name of a service always has one.
+// CanRetainHost reports whether a former [State.GatewayHost] of a service has no other meaning.
 func (s *State) CanRetainHost(service *intent.Object, host string) bool {
-	if strings.Contains(host+".", ".svc.") || slices.ContainsFunc(hostIndexes, func(c Index) bool { return s.has(c, host) }) {
+	if slices.ContainsFunc(hostIndexes, func(c Index) bool { return s.has(c, host) }) {
 		return false
 	}
 	for o := range s.objectsAt(s.Lookup(ByRetainedHost, host)) {

@@ -18,6 +18,7 @@ type Index string
 // The indexes.
 const (
 	ByHost                   Index = "host"         // global host → service
+	ByGatewayHost            Index = "gatewayhost"  // see GatewayHost → service
 	ByService                Index = "service"      // namespace/service → service intent
 	ByPodLabel               Index = "pods"         // namespace/appLabel → service
 	ByVIP                    Index = "vip"          // address → host, or the rollout that has reserved it
@@ -61,7 +62,7 @@ const (
 	ByRolloutShare    Index = "rolloutshare"  // see RolloutShares → rollout
 
 	ByRetainedPods   Index = "retainedpods"   // see [intent.AppPods.Key] → draining route
-	ByRetainedHost   Index = "retainedhost"   // former global host → draining route
+	ByRetainedHost   Index = "retainedhost"   // former gateway host → draining route
 	ByRetainedServer Index = "retainedserver" // each of its servers, and "" if it has any → draining route
 )
 
@@ -180,6 +181,7 @@ func (s *State) keysOf(o *intent.Object) []string {
 
 func (s *State) addServiceKeys(o *intent.Object, spec *intent.ServiceSpec, add func(Index, string)) {
 	add(ByHost, s.Host(o))
+	add(ByGatewayHost, s.GatewayHost(o))
 	add(ByInstanceHost, hostOfInstance(s.Host(o)))
 	add(ByService, s.Namespace(o.Path)+"/"+spec.ServiceName)
 	add(ByPodLabel, s.Namespace(o.Path)+"/"+spec.AppLabel)

@@ -96,3 +96,9 @@ func (f *conflictFinder) findSameServiceName() {
 		}
 	}
 }
+
+// GatewayHost returns the host by which callers ask an east-west gateway for a service. It is the Kubernetes name in the
+// default cluster domain, because a caller sends the same server name (SNI) to the gateways of all clusters.
+func (s *State) GatewayHost(service *intent.Object) string {
+	return service.ServiceSpec().ServiceName + "." + s.Namespace(service.Path) + ".svc.cluster.local"
+}

@@ -2,10 +2,10 @@ package generate
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"time"
 
+	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/durationpb"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 	networking "istio.io/api/networking/v1alpha3"
@@ -22,14 +22,19 @@ const (
 	// defaultConsecutiveErrors is how many error responses in a row eject an endpoint.
 	defaultConsecutiveErrors = 5
 
-	// failoverConnectFailures is how many failed connections in a row eject an endpoint where
-	// another cluster can take its calls. Istio tries a call three times, so the call that finds
+	// failoverConnectFailures is how many failed connections in a row eject an
+	// endpoint. Istio tries a call three times, so the call that finds
 	// the endpoint dead still succeeds.
 	failoverConnectFailures = 2
 
 	// failoverConnectTimeout is long enough for a TLS handshake across the world after a lost SYN.
 	failoverConnectTimeout = 2 * time.Second
 
+	// maxConnectionAge makes HTTP callers reconnect. A gateway assigns each connection to one pod, and keeps it there
+	// even if the pod is no longer ready. A new connection costs about 12 kB.
+	maxConnectionAge = 30 * time.Second
+	// defaultConnectTimeout is Istio's.
+	defaultConnectTimeout = 10 * time.Second
 	// DefaultIdleTimeout is the time after which Envoy closes an idle connection.
 	DefaultIdleTimeout = time.Hour
 )
@@ -37,97 +42,114 @@ const (
 // addDestinationRules adds the rules that say how callers connect: one for the service's
 // Kubernetes name where the service runs, and one for the global name in every namespace
 // that has an entry for the global name.
-//
-// An east-west gateway makes its filter chains from the rule in its namespace. That rule
-// must have every subset that a client on any cluster may ask for, or there is no chain
-// for the subset.
 func addDestinationRules(s *plan.Service, out output) {
 	if s.IsLocal {
-		addRule(s, s.Namespace, roleService, podRule(s, s.KubernetesHost), newSubsets(s.Subsets), nil, out)
+		addRule(s, s.Namespace, roleService, serviceRule(s), nil, out)
 	}
 	if s.Ambient.IsServed() && !s.HasKubernetesHost() { // see addPodEntry
-		addRule(s, s.Namespace, roleMain, podRule(s, s.Host), newSubsets(s.Ambient.Subsets), nil, out)
+		addRule(s, s.Namespace, roleMain, podRule(s, s.Host), nil, out)
 	}
-	addEntryRules(s, slices.Concat(s.Entries, s.IngressEntries, s.RetainedEntries), out)
+	addEntryRules(s, slices.Concat(s.Entries, s.IngressEntries, s.GatewayEntries), out)
 }
 
 // addEntryRules adds the rules for the hosts of some entries.
 func addEntryRules(s *plan.Service, entries []plan.Entry, out output) {
 	for _, e := range entries {
-		spec := &networking.DestinationRule{Host: e.Host, TrafficPolicy: entryTrafficPolicy(s, &e, plan.Subset{}), ExportTo: []string{"."}}
-		addRule(s, e.VisibleTo, entryRole(&e), spec, entrySubsets(s, &e), e.Clients, out)
-		if s.Alias() != "" {
-			addRule(s, e.VisibleTo, roleKubernetesAlias, aliasRule(s), nil, e.Clients, out)
-		}
+		spec := &networking.DestinationRule{Host: e.Host, TrafficPolicy: entryTrafficPolicy(s, &e, intent.OtherClusters), Subsets: entrySubsets(s, &e), ExportTo: []string{"."}}
+		addRule(s, e.VisibleTo, entryRole(&e), spec, e.Clients, out)
 	}
 }
 
-// addRule adds a rule with some subsets, which come from the routing rules.
-func addRule(s *plan.Service, namespace string, role naming.Role, spec *networking.DestinationRule, subsets []*networking.Subset, origins []intent.Path, out output) {
-	if spec.Subsets = subsets; len(subsets) > 0 {
+// addRule adds a rule. Its subsets come from the routing rules.
+func addRule(s *plan.Service, namespace string, role naming.Role, spec *networking.DestinationRule, origins []intent.Path, out output) {
+	if len(spec.Subsets) > 0 {
 		origins = slices.Concat(origins, s.RoutingRules)
 	}
 	out.add(resource.DestinationRule, namespace, role, spec, origins...)
 }
 
-func newSubsets(subsets []plan.Subset) []*networking.Subset {
-	var out []*networking.Subset
-	for _, subset := range subsets {
-		out = append(out, &networking.Subset{Name: subset.Name, Labels: subsetLabels(subset)})
-	}
-	return out
-}
-
 // entrySubsets returns the subsets of an entry's host, with the traffic policies that differ from the host's.
-func entrySubsets(s *plan.Service, e *plan.Entry) []*networking.Subset {
-	out := newSubsets(e.Subsets)
-	for i, subset := range e.Subsets {
-		if subset.IsRemote || e.IsForIngress {
-			out[i].TrafficPolicy = entryTrafficPolicy(s, e, subset)
+func entrySubsets(s *plan.Service, e *plan.Entry) (out []*networking.Subset) {
+	for _, subset := range e.Subsets {
+		var policy *networking.TrafficPolicy
+		switch {
+		case !e.CrossesClusters(), subset.GatewaySubset == intent.OtherClusters:
+		case subset.GatewaySubset == "": // the pods beside the gateways
+			own := *s
+			own.LoadBalancing = e.LoadBalancing
+			policy = podPolicy(&own, true)
+		default:
+			policy = &networking.TrafficPolicy{PortLevelSettings: entryTrafficPolicy(s, e, subset.GatewaySubset).PortLevelSettings}
 		}
-		if subset.IsRemote && !e.IsOrderedByLabels() {
-			out[i].Labels = map[string]string{remoteLabel: "true"} // pods can't come last, so they are left out
-		}
+		out = append(out, &networking.Subset{Name: subset.Name, Labels: entrySubsetLabels(e, subset), TrafficPolicy: policy})
 	}
 	return out
 }
 
-// subsetLabels returns the labels of the endpoints that a subset selects.
-func subsetLabels(subset plan.Subset) map[string]string {
-	if subset.Cluster != "" {
+// entrySubsetLabels returns the labels of the endpoints that a subset selects.
+func entrySubsetLabels(e *plan.Entry, subset plan.Subset) map[string]string {
+	switch {
+	case subset.Cluster != "":
 		return map[string]string{clusterLabel: naming.Cluster(subset.Cluster)}
+	case subset.GatewaySubset != "" && e.HasPods:
+		return map[string]string{remoteLabel: "true"}
 	}
-	return subset.Version
+	return subset.Labels
 }
 
-// podRule returns the rule for a host whose endpoints are the pods on this cluster.
+// serviceRule returns the rule for the Kubernetes name. The east-west gateway makes a filter chain of each subset.
+func serviceRule(s *plan.Service) *networking.DestinationRule {
+	failsOver := slices.ContainsFunc(slices.Concat(s.Entries, s.IngressEntries), func(e plan.Entry) bool { return len(e.Aggregates) > 0 && !e.HasPods })
+	policy := podPolicy(s, failsOver)
+	// The gateway reads the TCP idle timeout of the whole host. It can't see requests, so it would cut off slow responses.
+	if pool := policy.ConnectionPool; s.EastWestGateway != nil && s.IsHTTP && s.IdleTimeout != "" && pool.Tcp.IdleTimeout.AsDuration() < DefaultIdleTimeout {
+		httpSettings(pool).IdleTimeout, pool.Tcp.IdleTimeout = pool.Tcp.IdleTimeout, nil
+	}
+
+	rule := &networking.DestinationRule{Host: s.KubernetesHost, TrafficPolicy: policy}
+	for _, subset := range s.Subsets {
+		added := &networking.Subset{Name: subset.Name, Labels: subset.Labels}
+		if subset.IsForGateway {
+			added.TrafficPolicy = resetPolicy(policy)
+		}
+		rule.Subsets = append(rule.Subsets, added)
+	}
+	return rule
+}
+
+// resetPolicy returns the policy that gives a subset mutual TLS and Istio's defaults, whatever its host's policy says.
+func resetPolicy(inherited *networking.TrafficPolicy) *networking.TrafficPolicy {
+	policy := &networking.TrafficPolicy{Tls: &networking.ClientTLSSettings{Mode: networking.ClientTLSSettings_ISTIO_MUTUAL}}
+	if inherited.ConnectionPool != nil {
+		tcpSettings(policy).ConnectTimeout = durationpb.New(defaultConnectTimeout)
+	}
+	if inherited.OutlierDetection != nil {
+		policy.OutlierDetection = &networking.OutlierDetection{Consecutive_5XxErrors: wrapperspb.UInt32(0)}
+	}
+	if inherited.LoadBalancer != nil || inherited.OutlierDetection != nil {
+		policy.LoadBalancer = loadBalancerSettings(&routing.LoadBalancing{Type: "LEAST_REQUEST"})
+		setLocality(policy, false)
+	}
+	return policy
+}
+
+// podRule returns the rule for another host of the pods on this cluster.
 func podRule(s *plan.Service, host string) *networking.DestinationRule {
+	return &networking.DestinationRule{Host: host, TrafficPolicy: podPolicy(s, false)}
+}
+
+// podPolicy returns the policy for calls to the pods on this cluster.
+func podPolicy(s *plan.Service, failsOver bool) *networking.TrafficPolicy {
 	policy := trafficPolicy(s, clientTLSMode(s.TLSMode), s.Keepalive, true)
 	if lb := s.LoadBalancing; lb != nil {
 		policy.LoadBalancer = loadBalancerSettings(lb)
 	}
-	passThroughTLS(s, policy)
-	return &networking.DestinationRule{Host: host, TrafficPolicy: policy}
-}
-
-// aliasRule gives calls to the Kubernetes name the SNI of the global name. A
-// VirtualService already routes them to the global name (see [plan.Entry.Routes]). This
-// rule is for any other cluster that istiod makes for the name: gateways would refuse its
-// own SNI.
-func aliasRule(s *plan.Service) *networking.DestinationRule {
-	spec := &networking.DestinationRule{Host: s.Alias(), TrafficPolicy: &networking.TrafficPolicy{}, ExportTo: []string{"."}}
-	for _, port := range s.Ports {
-		spec.TrafficPolicy.PortLevelSettings = append(spec.TrafficPolicy.PortLevelSettings, portTLS(port.Port, &networking.ClientTLSSettings{
-			Mode: networking.ClientTLSSettings_ISTIO_MUTUAL,
-			Sni:  serverName(s, port, ""),
-		}))
+	if failsOver {
+		detectFailures(policy)
+		setLocality(policy, false) // with outlier detection, Istio would prefer the pods in the caller's zone
 	}
-	return spec
-}
-
-// serverName returns the SNI by which east-west gateways know a port and a subset of a service.
-func serverName(s *plan.Service, port intent.ServicePort, subset string) string {
-	return fmt.Sprintf("outbound_.%d_.%s_.%s", port.Port, subset, s.Host)
+	passThroughTLS(s, policy)
+	return policy
 }
 
 // clientTLSMode returns the TLS mode for a mode of [intent.Management].
@@ -141,9 +163,8 @@ func clientTLSMode(mode string) networking.ClientTLSSettings_TLSmode {
 	return networking.ClientTLSSettings_ISTIO_MUTUAL
 }
 
-// entryTrafficPolicy returns the traffic policy for a subset of an entry's host. A subset without
-// a name stands for the whole host.
-func entryTrafficPolicy(s *plan.Service, e *plan.Entry, subset plan.Subset) *networking.TrafficPolicy {
+// entryTrafficPolicy returns the traffic policy of an entry's host. Callers ask gateways for gatewaySubset.
+func entryTrafficPolicy(s *plan.Service, e *plan.Entry, gatewaySubset string) *networking.TrafficPolicy {
 	mode := clientTLSMode(e.TLSMode)
 	if e.IsForGateway {
 		// Callers have the limits and the outlier detection, not the gateway. It sees no calls, so
@@ -158,29 +179,40 @@ func entryTrafficPolicy(s *plan.Service, e *plan.Entry, subset plan.Subset) *net
 	if e.LoadBalancing != nil {
 		policy.LoadBalancer = loadBalancerSettings(e.LoadBalancing)
 	}
+	if !e.CrossesClusters() {
+		passThroughTLS(s, policy)
+		return policy
+	}
+
+	detectFailures(policy)
 	if e.CanFailOver() {
-		detectFailures(policy)
-		if policy.LoadBalancer == nil {
-			policy.LoadBalancer = &networking.LoadBalancerSettings{}
-		}
-		policy.LoadBalancer.LocalityLbSetting = localitySetting(s, e, subset)
+		setLocality(policy, s.Locality.Mode == "local-first", s.Locality.Failover...)
 	}
-	if e.IsForIngress || e.Instance != "" && e.CrossesClusters() { // gateways don't know its host
-		for _, port := range s.Ports {
-			setPortTLS(policy, port, &networking.ClientTLSSettings{Mode: mode, Sni: serverName(s, port, subset.Name)})
+	for _, port := range s.Ports {
+		settings := setPortTLS(policy, port, &networking.ClientTLSSettings{Mode: mode, Sni: plan.ServerName(s.GatewayHost, port.Port, gatewaySubset)})
+		if !port.Protocol.IsHTTP() { // a maximum age would cut off TCP connections that are in use
+			continue
+		}
+		settings.ConnectionPool = proto.CloneOf(policy.ConnectionPool)
+		settings.ConnectionPool.Tcp.MaxConnectionDuration = durationpb.New(maxConnectionAge)
+		if port.Protocol != "HTTP" && s.HasHTTP2Keepalive {
+			httpSettings(settings.ConnectionPool).Http2KeepAlive = &networking.ConnectionPoolSettings_HTTPSettings_ConnectionKeepalive{
+				Interval: durationpb.New(e.Keepalive.Time), Timeout: durationpb.New(e.Keepalive.Timeout() - e.Keepalive.Time),
+			}
 		}
 	}
-	passThroughTLS(s, policy)
 	return policy
 }
 
 // setPortTLS gives a port other TLS settings. Port settings replace the whole policy, so the
 // rest of it is repeated there.
-func setPortTLS(policy *networking.TrafficPolicy, port intent.ServicePort, tls *networking.ClientTLSSettings) {
-	policy.PortLevelSettings = append(policy.PortLevelSettings, &networking.TrafficPolicy_PortTrafficPolicy{
+func setPortTLS(policy *networking.TrafficPolicy, port intent.ServicePort, tls *networking.ClientTLSSettings) *networking.TrafficPolicy_PortTrafficPolicy {
+	settings := &networking.TrafficPolicy_PortTrafficPolicy{
 		Port: &networking.PortSelector{Number: uint32(port.Port)}, Tls: tls,
 		LoadBalancer: policy.LoadBalancer, ConnectionPool: policy.ConnectionPool, OutlierDetection: policy.OutlierDetection,
-	})
+	}
+	policy.PortLevelSettings = append(policy.PortLevelSettings, settings)
+	return settings
 }
 
 // passThroughTLS turns off TLS of the proxies on ports where the apps themselves use TLS:
@@ -201,8 +233,8 @@ func passThroughTLS(s *plan.Service, policy *networking.TrafficPolicy) {
 	}
 }
 
-// detectFailures makes proxies leave a cluster that fails, also if its link only drops packets.
-// Keepalive and [addUserTimeouts] end the connections that are open.
+// detectFailures makes proxies leave an endpoint that fails, also if its link only drops packets.
+// Keepalive and [userTimeoutPatch] end the connections that are open.
 //
 // Every gateway of a cluster may be ejected: Envoy's default limit of 10 % would keep the only one
 // forever. If all endpoints are ejected, proxies use all, so that an ejection never causes an outage.
@@ -218,28 +250,16 @@ func detectFailures(policy *networking.TrafficPolicy) {
 	d.SplitExternalLocalOriginErrors, d.ConsecutiveLocalOriginFailures = true, wrapperspb.UInt32(failoverConnectFailures)
 }
 
-// localitySetting returns the order in which proxies use the endpoints of a subset.
-func localitySetting(s *plan.Service, e *plan.Entry, subset plan.Subset) *networking.LocalityLoadBalancerSetting {
-	setting := &networking.LocalityLoadBalancerSetting{Enabled: wrapperspb.Bool(true)}
-	isOrdered := s.Locality.Mode == "local-first" || s.Locality.Mode == "weighted" && e.HasPodsAndGateways()
-	switch {
-	case !isOrdered, subset.IsRemote && !e.IsOrderedByLabels():
-		setting.Enabled = wrapperspb.Bool(false)
-	case subset.IsRemote:
-		setting.FailoverPriority = []string{remoteLabel + "=true"}
-	case e.IsOrderedByLabels():
-		// The earlier an endpoint differs from the caller in these labels, the later it is used.
-		// Callers and pods have none of them.
-		farthest := slices.MaxFunc(e.Endpoints, func(a, b plan.Endpoint) int { return a.Distance - b.Distance })
-		for distance := farthest.Distance; distance >= 0; distance-- {
-			setting.FailoverPriority = append(setting.FailoverPriority, distanceLabel(distance))
-		}
-	default:
-		for _, f := range s.Locality.Failover {
-			setting.Failover = append(setting.Failover, &networking.LocalityLoadBalancerSetting_Failover{From: f.From, To: f.To})
-		}
+// setLocality says whether proxies prefer the nearest endpoints.
+func setLocality(policy *networking.TrafficPolicy, isOrdered bool, failover ...routing.Failover) {
+	setting := &networking.LocalityLoadBalancerSetting{Enabled: wrapperspb.Bool(isOrdered)}
+	for _, f := range failover {
+		setting.Failover = append(setting.Failover, &networking.LocalityLoadBalancerSetting_Failover{From: f.From, To: f.To})
 	}
-	return setting
+	if policy.LoadBalancer == nil {
+		policy.LoadBalancer = &networking.LoadBalancerSettings{}
+	}
+	policy.LoadBalancer.LocalityLbSetting = setting
 }
 
 // trafficPolicy returns a policy with a TLS mode, a keepalive that may be nil, and the intent's
@@ -274,6 +294,14 @@ func tcpSettings(policy *networking.TrafficPolicy) *networking.ConnectionPoolSet
 		policy.ConnectionPool.Tcp = &networking.ConnectionPoolSettings_TCPSettings{}
 	}
 	return policy.ConnectionPool.Tcp
+}
+
+// httpSettings returns the HTTP settings of a pool, and adds them if it has none.
+func httpSettings(pool *networking.ConnectionPoolSettings) *networking.ConnectionPoolSettings_HTTPSettings {
+	if pool.Http == nil {
+		pool.Http = &networking.ConnectionPoolSettings_HTTPSettings{}
+	}
+	return pool.Http
 }
 
 func loadBalancerSettings(lb *routing.LoadBalancing) *networking.LoadBalancerSettings {

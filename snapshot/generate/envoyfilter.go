@@ -1,6 +1,7 @@
 package generate
 
 import (
+	"fmt"
 	"slices"
 
 	"google.golang.org/protobuf/types/known/structpb"
@@ -16,36 +17,69 @@ const (
 	tcpUserTimeout = 18
 )
 
-// addUserTimeouts makes callers that can fail over close a connection whose data is not
-// acknowledged in time. Keepalive probes only a connection without such data: a call that is sent
-// into a link that drops packets would wait while Linux retransmits it, for a quarter of an hour.
-//
-// A DestinationRule has no field for the socket option. Its http2KeepAlive needs Istio 1.31, does
-// nothing for TCP, and would put all calls of a proxy on one connection, and so on one pod.
-func addUserTimeouts(s *plan.Service, out output) {
+// addClusterFilters adds an EnvoyFilter for each entry whose calls can go to other clusters.
+func addClusterFilters(s *plan.Service, out output) {
 	for _, e := range slices.Concat(s.Entries, s.IngressEntries) {
-		if !e.CanFailOver() {
+		if !e.CrossesClusters() {
 			continue
 		}
-		context := networking.EnvoyFilter_SIDECAR_OUTBOUND
-		if e.IsForIngress {
-			context = networking.EnvoyFilter_GATEWAY
+		spec := &networking.EnvoyFilter{ConfigPatches: []*networking.EnvoyFilter_EnvoyConfigObjectPatch{userTimeoutPatch(&e)}}
+		for _, aggregate := range e.Aggregates {
+			for _, port := range s.Ports {
+				spec.ConfigPatches = append(spec.ConfigPatches, aggregatePatch(&e, aggregate, port.Port))
+			}
 		}
-		option := map[string]any{
-			"description": "TCP_USER_TIMEOUT", "level": protocolTCP, "name": tcpUserTimeout, "int_value": e.Keepalive.Timeout().Milliseconds(),
+		origins := e.Clients
+		if len(e.Aggregates) > 1 {
+			origins = slices.Concat(origins, s.RoutingRules)
 		}
-		cluster, err := structpb.NewStruct(map[string]any{"upstream_bind_config": map[string]any{"socket_options": []any{option}}})
-		if err != nil {
-			panic(err) // it takes all these types
-		}
-		spec := &networking.EnvoyFilter{ConfigPatches: []*networking.EnvoyFilter_EnvoyConfigObjectPatch{{
-			ApplyTo: networking.EnvoyFilter_CLUSTER,
-			Match: &networking.EnvoyFilter_EnvoyConfigObjectMatch{
-				Context:     context,
-				ObjectTypes: &networking.EnvoyFilter_EnvoyConfigObjectMatch_Cluster{Cluster: &networking.EnvoyFilter_ClusterMatch{Service: e.Host}},
-			},
-			Patch: &networking.EnvoyFilter_Patch{Operation: networking.EnvoyFilter_Patch_MERGE, Value: cluster},
-		}}}
-		out.add(resource.EnvoyFilter, e.VisibleTo, entryRole(&e), spec, e.Clients...)
+		out.add(resource.EnvoyFilter, e.VisibleTo, entryRole(&e), spec, origins...)
+	}
+}
+
+// userTimeoutPatch makes callers close a connection whose data is not acknowledged in time. Keepalive probes only a
+// connection without such data, so a call into a link that drops packets would wait for a quarter of an hour.
+// A DestinationRule has no field for this socket option.
+func userTimeoutPatch(e *plan.Entry) *networking.EnvoyFilter_EnvoyConfigObjectPatch {
+	option := map[string]any{
+		"description": "TCP_USER_TIMEOUT", "level": protocolTCP, "name": tcpUserTimeout, "int_value": e.Keepalive.Timeout().Milliseconds(),
+	}
+	return clusterPatch(e, "", map[string]any{"upstream_bind_config": map[string]any{"socket_options": []any{option}}})
+}
+
+// aggregatePatch makes a port of a subset fail over between a Kubernetes Service and gateways. Istio's API can only
+// order the endpoints of one host. Without the patch, the subset leads to the gateways.
+func aggregatePatch(e *plan.Entry, aggregate plan.Aggregate, port int) *networking.EnvoyFilter_EnvoyConfigObjectPatch {
+	name := func(host, subset string) string { return fmt.Sprintf("outbound|%d|%s|%s", port, subset, host) }
+	var members []any
+	for _, m := range aggregate.Members {
+		members = append(members, name(m.Host, m.Subset))
+	}
+	return clusterPatch(e, name(e.Host, aggregate.Subset), map[string]any{
+		"lb_policy": "CLUSTER_PROVIDED",
+		"cluster_type": map[string]any{
+			"name":         "envoy.clusters.aggregate",
+			"typed_config": map[string]any{"@type": "type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig", "clusters": members},
+		},
+	})
+}
+
+// clusterPatch merges fields into the Envoy cluster with a name, or for "" into all clusters of an entry's host.
+func clusterPatch(e *plan.Entry, name string, fields map[string]any) *networking.EnvoyFilter_EnvoyConfigObjectPatch {
+	context := networking.EnvoyFilter_SIDECAR_OUTBOUND
+	if e.IsForIngress {
+		context = networking.EnvoyFilter_GATEWAY
+	}
+	value, err := structpb.NewStruct(fields)
+	if err != nil {
+		panic(err) // the callers pass only JSON types
+	}
+	return &networking.EnvoyFilter_EnvoyConfigObjectPatch{
+		ApplyTo: networking.EnvoyFilter_CLUSTER,
+		Match: &networking.EnvoyFilter_EnvoyConfigObjectMatch{
+			Context:     context,
+			ObjectTypes: &networking.EnvoyFilter_EnvoyConfigObjectMatch_Cluster{Cluster: &networking.EnvoyFilter_ClusterMatch{Service: e.Host, Name: name}},
+		},
+		Patch: &networking.EnvoyFilter_Patch{Operation: networking.EnvoyFilter_Patch_MERGE, Value: value},
 	}
 }

@@ -2,6 +2,7 @@ package generate
 
 import (
 	"fmt"
+	"slices"
 
 	networking "istio.io/api/networking/v1alpha3"
 
@@ -12,23 +13,21 @@ import (
 
 // addEastWestGateway adds the Gateway through which clients on other clusters call, on the
 // east-west gateway. With AUTO_PASSTHROUGH the gateway routes a connection by its SNI,
-// outbound_.{port}_.{subset}_.{global name}, to the entry for the global name in its
-// namespace (see [plan.Entry]), and does not terminate its TLS. Each service intent has a Gateway
-// of its own that exposes only the global name, so that a change does not affect other
-// services.
+// outbound_.{port}_.{subset}_.{host}, to the endpoints of the Kubernetes Service, and does not terminate its TLS.
+// Each service has a Gateway of its own, so that a change does not affect other services.
 func addEastWestGateway(s *plan.Service, out output) {
 	if s.EastWestGateway == nil {
 		return
 	}
-	hosts := []string{s.Host}
-	for _, e := range s.RetainedEntries {
+	hosts := []string{s.GatewayHost}
+	for _, e := range s.GatewayEntries {
 		hosts = append(hosts, e.Host)
 	}
 	spec := &networking.Gateway{Selector: s.EastWestGateway.Selector}
 	for i, port := range intent.ListenerPorts(plan.TLSPort(s.EastWestGateway), plan.DefaultTLSPort) {
 		spec.Servers = append(spec.Servers, &networking.Server{
 			Port:  &networking.Port{Number: uint32(port), Name: serverPortName("tls", i), Protocol: "TLS"},
-			Hosts: hosts,
+			Hosts: slices.Compact(slices.Clone(hosts)),
 			Tls:   &networking.ServerTLSSettings{Mode: networking.ServerTLSSettings_AUTO_PASSTHROUGH},
 		})
 	}

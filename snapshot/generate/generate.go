@@ -74,7 +74,7 @@ func addService(s *plan.Service, out output) {
 	addServiceEntries(s, out)
 	addDestinationRules(s, out)
 	addInstances(s, out)
-	addUserTimeouts(s, out)
+	addClusterFilters(s, out)
 	addVirtualServices(s, out)
 	addEastWestGateway(s, out)
 	if s.Ambient.IsServed() {

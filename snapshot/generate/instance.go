@@ -1,8 +1,6 @@
 package generate
 
 import (
-	networking "istio.io/api/networking/v1alpha3"
-
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -14,9 +12,13 @@ func addInstances(s *plan.Service, out output) {
 		own := *s
 		own.Addresses, own.Identities, own.RoutingRules = instance.Addresses, instance.Identities, nil
 		addEntries(&own, instance.Entries, out)
+		addEntryRules(&own, instance.Entries, out)
 		for _, e := range instance.Entries {
-			spec := &networking.DestinationRule{Host: e.Host, TrafficPolicy: entryTrafficPolicy(s, &e, plan.Subset{}), ExportTo: []string{"."}}
-			out.add(resource.DestinationRule, e.VisibleTo, entryRole(&e), spec, e.Clients...)
+			if e.Routes != nil && len(e.Routes.HTTP) > 0 {
+				spec := virtualService(e.Routes)
+				spec.ExportTo = []string{"."}
+				out.add(resource.VirtualService, e.VisibleTo, entryRole(&e), spec, e.Clients...)
+			}
 		}
 	}
 }

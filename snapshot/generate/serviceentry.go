@@ -21,14 +21,6 @@ const (
 	remoteLabel  = "meshwright.io/remote"  // "true" on endpoints that are gateways
 )
 
-// distanceLabel returns the label that is "true" on gateways at a distance, see [plan.Endpoint.Distance].
-func distanceLabel(distance int) string {
-	if distance == 0 {
-		return remoteLabel
-	}
-	return fmt.Sprint("meshwright.io/distance-", distance)
-}
-
 // dummyAddress is the address of a host that no app calls (RFC 7600). Without one, sidecars that
 // see the host would take all connections to its TCP ports.
 const dummyAddress = "192.0.0.8"
@@ -36,25 +28,22 @@ const dummyAddress = "192.0.0.8"
 // addServiceEntries adds the ServiceEntries for the global name, and for the Kubernetes
 // name where the service does not run.
 func addServiceEntries(s *plan.Service, out output) {
+	addEntries(s, s.GatewayEntries, out)
 	if s.Ambient.IsServed() {
 		addPodEntry(s, out)
 		return
 	}
 	addEntries(s, s.Entries, out)
 	addEntries(s, s.IngressEntries, out)
-	addEntries(s, s.RetainedEntries, out)
 }
 
 // addEntries adds the ServiceEntries of some entries. The entries of callers are alike, so those
 // in one namespace share them.
 func addEntries(s *plan.Service, entries []plan.Entry, out output) {
-	type key struct {
-		namespace, host string
-		isForGateway    bool
-	}
+	type key struct{ namespace, host string }
 	shared, exportTo := map[key]*plan.Entry{}, map[key][]string{}
 	for _, e := range entries {
-		k, visibleTo := key{e.Namespace, e.Host, e.IsForGateway}, e.VisibleTo
+		k, visibleTo := key{e.Namespace, e.Host}, e.VisibleTo
 		if visibleTo == e.Namespace {
 			visibleTo = "."
 		}
@@ -73,22 +62,13 @@ func addEntries(s *plan.Service, entries []plan.Entry, out output) {
 // one. A ServiceEntry either selects pods or lists endpoints, but istiod joins the endpoints of all
 // those for one host in one namespace.
 func addEntry(s *plan.Service, e *plan.Entry, exportTo []string, out output) {
-	if len(e.RetainedPorts) > 0 {
-		extended := *s
-		extended.Ports, s = slices.Concat(s.Ports, e.RetainedPorts), &extended
-	}
 	newSpec := func() *networking.ServiceEntry {
 		spec := newServiceEntry(s, e.Host)
 		if spec.ExportTo = exportTo; e.NeedsDNS() {
 			spec.Resolution = networking.ServiceEntry_DNS // which also takes IP addresses
 		}
-		switch {
-		case e.IsForIngress, e.IsRetained:
+		if e.Host != s.Host && e.Instance == "" {
 			spec.Addresses = []string{dummyAddress}
-		case e.IsForGateway && len(e.Clients) == 0 && len(spec.Addresses) > 1:
-			// No app calls the global name from there, and istiod repeats the endpoints
-			// for each address.
-			spec.Addresses = spec.Addresses[:1]
 		}
 		return spec
 	}
@@ -129,10 +109,8 @@ func renameGatewayPorts(s *plan.Service, spec *networking.ServiceEntry) {
 
 func entryRole(e *plan.Entry) naming.Role {
 	switch {
-	case e.IsRetained:
-		return roleGateway + naming.Role("/"+e.Host)
 	case e.IsForGateway:
-		return roleGateway
+		return roleGateway + naming.Role("/"+e.Host)
 	case e.IsForIngress:
 		return roleFailover
 	case e.Instance != "":
@@ -190,7 +168,7 @@ func workloadEntries(s *plan.Service, e *plan.Entry) []*networking.WorkloadEntry
 	weights := e.AddressWeights()
 	var out []*networking.WorkloadEntry
 	for i, endpoint := range e.Endpoints {
-		if endpoint.IsLocal() && e.SelectsPods {
+		if endpoint.IsLocal() && (e.SelectsPods || !e.HasPods) {
 			continue
 		}
 		var ports map[string]uint32
@@ -200,63 +178,36 @@ func workloadEntries(s *plan.Service, e *plan.Entry) []*networking.WorkloadEntry
 				ports[port.Name] = uint32(endpoint.Port)
 			}
 		}
-		for _, labels := range endpointLabels(e, &endpoint) {
-			for _, address := range endpoint.Addresses {
-				out = append(out, &networking.WorkloadEntry{Address: address, Ports: ports, Labels: labels, Network: endpoint.Network, Locality: endpoint.Locality, Weight: weights[i]})
-			}
+		labels := endpointLabels(e, &endpoint)
+		for _, address := range endpoint.Addresses {
+			out = append(out, &networking.WorkloadEntry{Address: address, Ports: ports, Labels: labels, Network: endpoint.Network, Locality: endpoint.Locality, Weight: weights[i]})
 		}
 	}
 	return out
 }
 
-// endpointLabels returns the labels of each copy of an endpoint. A gateway stands for the pods of
-// all versions, so it needs the labels of every subset that selects a version, and a copy for
-// each value of a label. Envoy keeps one of those that a subset selects.
+// endpointLabels returns the labels by which subsets select an endpoint.
 //
 // The tlsMode label says that an endpoint accepts mutual TLS: without it istiod does not give the
 // endpoint to gateways that pass TLS through.
-func endpointLabels(e *plan.Entry, endpoint *plan.Endpoint) []map[string]string {
-	common := map[string]string{}
+func endpointLabels(e *plan.Entry, endpoint *plan.Endpoint) map[string]string {
+	labels := map[string]string{}
 	if e.TLSMode == intent.TLSMutual {
-		common["security.istio.io/tlsMode"] = "istio"
+		labels["security.istio.io/tlsMode"] = "istio"
 	}
-	if endpoint.IsLocal() {
-		return []map[string]string{common}
-	}
-	if e.HasPodsAndGateways() {
-		common[remoteLabel], common[distanceLabel(endpoint.Distance)] = "true", "true"
-	} else if slices.ContainsFunc(e.Subsets, func(s plan.Subset) bool { return s.IsRemote }) {
-		common[remoteLabel] = "true"
-	}
-	copies := []map[string]string{maps.Clone(common)}
 	for _, subset := range e.Subsets {
-		if subset.IsLocal || subset.Cluster != "" && subset.Cluster != endpoint.Cluster.ClusterName() {
-			continue
-		}
-		labels := subsetLabels(subset)
-		i := slices.IndexFunc(copies, func(has map[string]string) bool { return CanMergeLabels(has, labels) })
-		if i < 0 {
-			i, copies = len(copies), append(copies, maps.Clone(common))
-		}
-		maps.Copy(copies[i], labels)
-	}
-	return copies
-}
-
-// CanMergeLabels reports whether two sets of labels have the same value for each common key.
-func CanMergeLabels(a, b map[string]string) bool {
-	for key, value := range a {
-		if other, ok := b[key]; ok && other != value {
-			return false
+		isSameSide := endpoint.IsLocal() == (subset.GatewaySubset == "")
+		if isSameSide && (subset.Cluster == "" || subset.Cluster == endpoint.Cluster.ClusterName()) {
+			maps.Copy(labels, entrySubsetLabels(e, subset))
 		}
 	}
-	return true
+	return labels
 }
 
 // aliasEntry returns the ServiceEntry for the Kubernetes name. With it,
 // proxies listen for the name, and their DNS proxy answers with the address of the global
 // name. It has no endpoints: the VirtualService for the Kubernetes name routes to the
-// global name, whose SNI the gateways accept (see [plan.Entry.Routes]).
+// global name (see [plan.Entry.Routes]).
 //
 // It has only the HTTP ports, because proxies can't distinguish TCP services at the same
 // address and port. Calls to the Kubernetes name still reach the other ports: the address

@@ -64,6 +64,9 @@ func addWaypointRoutes(s *plan.Service, out output) {
 		return
 	}
 	for _, subset := range s.Subsets {
+		if subset.IsForGateway {
+			continue
+		}
 		service := out.add(resource.Service, s.Namespace, versionRole(subset), versionService(s, subset), s.RoutingRules...)
 		service.Labels[ambient.UseWaypointLabel] = ambient.NoWaypoint
 		out.add(resource.DestinationRule, s.Namespace, versionRole(subset), podRule(s, service.Name+out.cluster.ServiceDomain(s.Namespace)), s.RoutingRules...)
@@ -107,7 +110,7 @@ func versionRole(subset plan.Subset) naming.Role { return naming.Role("to-" + su
 // versionService returns a Service for the pods of one version: the Gateway API has no subsets.
 func versionService(s *plan.Service, subset plan.Subset) proto.Message {
 	spec := corev1.ServiceSpec{Selector: map[string]string{}}
-	maps.Copy(spec.Selector, subset.Version)
+	maps.Copy(spec.Selector, subset.Labels)
 	maps.Copy(spec.Selector, s.Pods.Labels) // last, so that a version can't lead to other pods
 	for _, port := range s.Ports {
 		if port.Protocol.IsHTTP() {

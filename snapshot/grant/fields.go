@@ -109,7 +109,7 @@ var kinds = map[resource.TypeID]kind{
 	},
 	resource.EnvoyFilter: {
 		fields: join(targets, with(local, "workloadSelector"), free("priority"), below("configPatches", free("applyTo patch"),
-			below("match", with(host, "cluster.service"), with(local, "proxy listener routeConfiguration waypoint cluster.name"), free("context cluster.portNumber cluster.subset")))),
+			below("match", with(host, "cluster.service"), with(local, "proxy listener routeConfiguration waypoint"), free("context cluster.name cluster.portNumber cluster.subset")))),
 		isScoped: patchesServices,
 	},
 	resource.ProxyConfig:        {fields: free("selector concurrency environmentVariables image")},

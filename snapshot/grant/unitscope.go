@@ -63,8 +63,8 @@ func (s *unitScope) gateway(namespace string, selector map[string]string) *inten
 	return nil
 }
 
-// hasHost reports whether a host is a Kubernetes name of the project's services on this cluster, or a former
-// global name that the gateways retain.
+// hasHost reports whether a host is a Kubernetes name of the project's services on this cluster, or another
+// host by which the east-west gateway knows the service.
 func (s *unitScope) hasHost(host string) bool {
 	if s.project.isInNamespace(host, "svc."+s.plan.Cluster.ClusterDomain) {
 		return true
@@ -74,7 +74,7 @@ func (s *unitScope) hasHost(host string) bool {
 		return false
 	}
 	isShortName := strings.HasPrefix(service.KubernetesHost, host+".")
-	return isShortName || slices.ContainsFunc(service.RetainedEntries, func(e plan.Entry) bool { return e.Host == host })
+	return isShortName || slices.ContainsFunc(service.GatewayEntries, func(e plan.Entry) bool { return e.Host == host })
 }
 
 // placeholders are the addresses that generation uses where nobody dials one.

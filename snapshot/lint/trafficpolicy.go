@@ -2,7 +2,6 @@ package lint
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -64,32 +63,6 @@ func podSettingWarnings(st *state.State, service *intent.Object) []plan.Problem 
 	return []plan.Problem{plan.NewProblem(service.Path,
 		"trafficPolicy.loadBalancing.%s does not choose the pod for calls from %s that go to another cluster, whose gateway gives each connection to any pod: run app %s beside its clients, with the locality mode local-first",
 		setting, st.DescribeClusters(clusters), spec.App)}
-}
-
-// failoverPortWarnings warns of a port whose targetPort is not stated, if callers fail over from the
-// pods of their own cluster. These calls must pass the Kubernetes Service, see [plan.Entry].
-func failoverPortWarnings(st *state.State, service *intent.Object) []plan.Problem {
-	spec := service.ServiceSpec()
-	ports := plan.PortsWithoutTarget(spec.AllPorts())
-	if len(ports) == 0 || !spec.HasSidecar() || spec.Headless {
-		return nil
-	}
-	visibility := st.Visibility(service)
-	if scope := visibility.Scope(); scope == intent.ScopeDefault || scope == intent.ScopeCluster {
-		return nil // callers with an instance of their own use no other
-	}
-	hasGateway := func(cluster intent.Path) bool { return plan.HasEastWestGateway(st.Get(cluster)) }
-	if !slices.ContainsFunc(st.ServerClusters(service), hasGateway) {
-		return nil
-	}
-	for _, cluster := range sidecarCallerClusters(st, service) {
-		servers := visibility.ServersFor(cluster)
-		if _, isLocal := slices.BinarySearch(servers, cluster); isLocal && len(servers) > 1 && !plan.ServedPlane(st, service, st.Get(cluster)).HasZtunnel() {
-			return []plan.Problem{plan.NewProblem(service.Path,
-				"port %s has no targetPort, so calls go through the Kubernetes Service, and only those to the global name that no rule sends to a version fail over: state targetPort to balance each call over the ready pods, and to fail over by every name", strings.Join(ports, ", "))}
-		}
-	}
-	return nil
 }
 
 // idleTimeoutWarnings warns of an idle timeout that the service's own sidecars cut short.

@@ -34,7 +34,6 @@ var warners = map[intent.Kind][]func(st *state.State, unit *intent.Object) []pla
 		sidecarlessWarnings,
 		publicNameWarnings,
 		podSettingWarnings,
-		failoverPortWarnings,
 		idleTimeoutWarnings,
 		deletedClusterWarnings,
 	},

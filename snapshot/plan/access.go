@@ -190,7 +190,7 @@ func clientAddresses(p *service, c *Client, out *report) *Addresses {
 		out.problem(c.Path, "ambient pods of the service don't accept it by its cidrs while sidecars of other clusters may call: they do with dataPlane ambient")
 	}
 	for _, in := range p.podServices() {
-		a.ExceptHosts = slices.Concat(a.ExceptHosts, []string{p.state.Host(in)}, retainedHosts(p.state, in))
+		a.ExceptHosts = slices.Concat(a.ExceptHosts, []string{p.state.GatewayHost(in)}, retainedHosts(p.state, in))
 	}
 	a.ExceptHosts = sorted.Unique(a.ExceptHosts)
 	return a

@@ -18,7 +18,6 @@ const firstAmbientRelease = 24
 type Ambient struct {
 	Plane    intent.DataPlane // see [ServedPlane]
 	Waypoint Waypoint
-	Subsets  []Subset // of the global name, which sidecars on other clusters ask for
 }
 
 // IsServed reports whether ztunnel handles calls to the service's pods on this cluster.

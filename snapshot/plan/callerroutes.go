@@ -113,7 +113,7 @@ func (r *CallerRoutes) OfCaller(caller Caller, port intent.ServicePort) []CallRo
 	case !p.IsInMesh:
 		return readRoutes(p, nil, caller, p.Host, p.Endpoints, port)
 	}
-	at := slices.IndexFunc(p.Entries, func(e Entry) bool { return e.VisibleTo == caller.Namespace && len(e.Clients) > 0 })
+	at := slices.IndexFunc(p.Entries, func(e Entry) bool { return e.VisibleTo == caller.Namespace })
 	if at < 0 {
 		return nil
 	}
@@ -345,12 +345,9 @@ func callShares(p *service, to Destination, servers []Endpoint) []CallShare {
 	if p.IsInMesh && hasRemoteEndpoint(servers) {
 		share.TLSMode = intent.TLSMutual
 	}
-	if to.Subset != "" && !p.knowsPodPorts() { // it selects gateways, see [serviceDestinations]
-		servers = slices.DeleteFunc(slices.Clone(servers), func(s Endpoint) bool { return s.IsLocal() })
-	}
-	isWeighted := p.Locality.Mode == "weighted" && len(servers) > 1
+	isWeighted := len(servers) > 1 && (p.Locality.Mode == "weighted" || p.Locality.Mode == "none" && servers[0].IsLocal())
 	switch {
-	case selected.cluster != "" && selected.cluster != intent.OtherClusters:
+	case selected.cluster != "" && selected.cluster != intent.OtherClustersFirst:
 		share.Clusters = [][]intent.Path{{intent.ParseClusterName(selected.cluster)}}
 		return []CallShare{share}
 	case !isWeighted:
@@ -359,7 +356,7 @@ func callShares(p *service, to Destination, servers []Endpoint) []CallShare {
 	}
 	var weights []int
 	for _, s := range servers {
-		if p.knowsPodPorts() && servers[0].IsLocal() && s.IsLocal() == (selected.cluster == intent.OtherClusters) {
+		if servers[0].IsLocal() && s.IsLocal() == (selected.cluster == intent.OtherClustersFirst) {
 			s.Weight = 0 // the other destination has its share
 		}
 		weights = append(weights, s.Weight)
@@ -391,10 +388,10 @@ func failoverOrder(p *service, servers []Endpoint) [][]intent.Path {
 		priority := 0
 		switch {
 		case policy.Mode != "local-first":
-		case s.IsLocal() && p.knowsPodPorts() && !hasGatewayHostName(servers):
+		case s.IsLocal():
 			priority = -1
 		default:
-			priority = localityPriority(localityName(p.clusterSpec, ""), s.Locality, policy.Failover)
+			priority = localityPriority(localityName(p.clusterSpec), s.Locality, policy.Failover)
 		}
 		byPriority[priority] = append(byPriority[priority], s.Cluster)
 	}
@@ -414,7 +411,7 @@ func localityPriority(caller, endpoint string, failover []routing.Failover) int 
 		}
 		return ""
 	}
-	for i, priority := range []int{3, 2, 1} { // region, zone, sub-zone
+	for i, priority := range []int{2, 1} { // region, zone
 		if part(from, i) == part(to, i) {
 			continue
 		}

@@ -39,18 +39,15 @@ func RootNamespace(record *intent.ClusterSpec) string {
 	return "istio-system"
 }
 
-// localityName returns a cluster's locality as Istio writes it:
-// region/zone/sub-zone.
-func localityName(record *intent.ClusterSpec, subzone string) string {
+// localityName returns a cluster's locality as Istio writes it: region/zone.
+func localityName(record *intent.ClusterSpec) string {
 	switch {
 	case record.Region == "":
 		return ""
 	case record.Zone == "":
 		return record.Region
-	case subzone == "":
-		return record.Region + "/" + record.Zone
 	}
-	return record.Region + "/" + record.Zone + "/" + subzone
+	return record.Region + "/" + record.Zone
 }
 
 // HasEastWestGateway reports whether a cluster has an east-west gateway.

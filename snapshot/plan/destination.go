@@ -69,9 +69,8 @@ func destinations(p *service, caller callerLocation, r RoutingRule, out *report)
 // reachableDestinations returns the destinations at which callers reach the instances of
 // a version, of a cluster, or of both: local ones first, each with its share.
 //
-// A subset of the Kubernetes name selects pods. A subset of an entry's host selects pods and
-// gateways, and its name in the SNI tells a gateway which pods to use. Pods can't have weights, so
-// a locality with weights takes two destinations: one prefers the pods, and one the gateways.
+// An [Aggregate] has no weights, so calls that are spread over this cluster and others take two destinations:
+// one prefers the pods, and the other prefers the gateways.
 func reachableDestinations(p *service, caller callerLocation, version *routing.Version, cluster string) []Destination {
 	var local, remote int
 	for _, s := range p.Endpoints {
@@ -86,35 +85,19 @@ func reachableDestinations(p *service, caller callerLocation, version *routing.V
 	host := caller.host
 	isOwn, isKubernetesHost := cluster == p.cluster.Path.ClusterName(), p.IsLocal && host == p.KubernetesHost
 	switch {
-	case isKubernetesHost && cluster == "" && (version == nil || remote == 0 || p.knowsPodPorts()), p.IsLocal && isOwn && (isKubernetesHost || local == 0):
+	case isKubernetesHost && cluster == "", p.IsLocal && isOwn && (isKubernetesHost || local == 0 || !p.usesCalledAddress()):
 		return []Destination{{Host: p.KubernetesHost, Subset: naming.Subset(version, ""), Weight: 1}}
-	case p.IsLocal && !p.knowsPodPorts() && (isOwn || cluster == "" && version != nil):
-		return serviceDestinations(p, version, local, remote)
 	case remote == 0 && !(p.IsLocal && (isOwn || cluster == "")):
 		return nil
 	case isKubernetesHost:
 		host = p.Host
-	case local > 0 && remote > 0 && p.Locality.Mode == "weighted" && p.knowsPodPorts():
+	case local > 0 && remote > 0 && p.Locality.Mode != "local-first":
 		return []Destination{
 			{Host: host, Subset: naming.Subset(version, ""), Weight: local},
-			{Host: host, Subset: naming.Subset(version, intent.OtherClusters), Weight: remote},
+			{Host: host, Subset: naming.Subset(version, intent.OtherClustersFirst), Weight: remote},
 		}
 	}
 	return []Destination{{Host: host, Subset: naming.Subset(version, cluster), Weight: 1}}
-}
-
-// serviceDestinations returns the destinations for a version or for this cluster, if the pods' ports are
-// unknown. Only the Kubernetes name leads to the pods then, and a subset of the global name has only gateways.
-func serviceDestinations(p *service, version *routing.Version, local, remote int) []Destination {
-	here := Destination{Host: p.KubernetesHost, Subset: naming.Subset(version, ""), Weight: max(local, 1)}
-	if remote == 0 || p.Locality.Mode == "local-first" {
-		return []Destination{here}
-	}
-	there := Destination{Host: p.Host, Subset: here.Subset, Weight: remote}
-	if local == 0 {
-		return []Destination{there}
-	}
-	return []Destination{here, there}
 }
 
 // apportion divides a total into whole numbers in proportion to shares. It uses the

@@ -1,7 +1,6 @@
 package plan
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -9,14 +8,13 @@ import (
 )
 
 // A draining route (see [intent.DrainingRouteSpec]) has two effects. Where the service runs, the service intent's unit gives
-// the east-west gateway the former subsets, ports and global names. On a cluster that the app has left, the
+// the east-west gateway the former subsets and hosts. On a cluster that the app has left, the
 // draining route is a unit itself: it has the gateway's routes, and the policies that the current intents give the
 // pods. So a route never outlives the policies, and a revocation holds there at once.
 
 // retainedNames are the former parts of server names that the gateway of a service still knows.
 type retainedNames struct {
 	hosts   []string
-	ports   []intent.ServicePort
 	subsets []subsetSelector
 }
 
@@ -31,11 +29,6 @@ func findRetainedNames(st *state.State, svc *intent.Object, drainingRoutes []*in
 			if s.Host != "" && !slices.Contains(out.hosts, s.Host) && st.CanRetainHost(svc, s.Host) {
 				out.hosts = append(out.hosts, s.Host)
 			}
-			for _, port := range s.Ports {
-				if spec.CanRetainPort(port) && !slices.ContainsFunc(out.ports, func(p intent.ServicePort) bool { return p.Port == port.Port }) {
-					out.ports = append(out.ports, port)
-				}
-			}
 			for _, subset := range s.Subsets {
 				out.subsets = append(out.subsets, subsetSelector{subset.Version, subset.Cluster})
 			}
@@ -44,27 +37,7 @@ func findRetainedNames(st *state.State, svc *intent.Object, drainingRoutes []*in
 	return out
 }
 
-// retainNames finds the former names that the east-west gateway of this cluster keeps. Ports and global names
-// need an entry that only the gateway sees.
-func retainNames(p *service) {
-	p.retained = findRetainedNames(p.state, p.intent, p.state.DrainingRoutes(p.intent))
-	if p.Ambient.IsServed() || p.HasKubernetesHost() {
-		p.retained.hosts, p.retained.ports = nil, nil
-	}
-}
-
-// findRetainedEntries returns the gateway's entries for former global names.
-func findRetainedEntries(p *service) (out []Entry) {
-	for _, host := range p.retained.hosts {
-		e := newGatewayEntry(p)
-		e.Host, e.IsRetained = host, true
-		planEntry(p, &e, nil)
-		out = append(out, e)
-	}
-	return out
-}
-
-// retainedHosts returns all former global names by which calls may reach the pods of a service.
+// retainedHosts returns all former gateway hosts by which calls may reach the pods of a service.
 func retainedHosts(st *state.State, svc *intent.Object) (hosts []string) {
 	for _, o := range st.DrainingRoutes(svc) {
 		for _, s := range o.DrainingRouteSpec().Services {
@@ -79,7 +52,7 @@ func retainedHosts(st *state.State, svc *intent.Object) (hosts []string) {
 // A RetainedInbound is a service on a cluster that its app has left.
 type RetainedInbound struct {
 	Source
-	Service *Service // has only the entries of the east-west gateway; nil if the cluster has none for the service
+	Service *Service // has only the routes of the east-west gateway; nil if the cluster has none for the service
 	Inbound *Inbound // has no ingress
 }
 
@@ -186,9 +159,6 @@ func DescribeDrainingRoute(st *state.State, route, svc *intent.Object) (routes [
 	r, names := route.DrainingRouteSpec(), findRetainedNames(st, svc, []*intent.Object{route})
 	for _, host := range names.hosts {
 		routes = append(routes, "name "+host)
-	}
-	for _, port := range names.ports {
-		routes = append(routes, fmt.Sprint("port ", port.Port))
 	}
 	for _, subset := range names.subsets {
 		routes = append(routes, "subset "+subset.name())

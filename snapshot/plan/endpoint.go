@@ -13,7 +13,7 @@ import (
 type Endpoint struct {
 	Cluster   intent.Path
 	Addresses []string // of the gateway, or the Kubernetes name that leads to the pods
-	Locality  string   // region/zone/sub-zone
+	Locality  string   // region/zone
 	Weight    int      // of the calls, relative to the other endpoints
 
 	Pods *Pods // nil on another cluster
@@ -21,9 +21,6 @@ type Endpoint struct {
 	Gateway *intent.Gateway // nil on this cluster
 	Port    int             // of an east-west gateway
 	Network string
-	// Distance orders the gateways for callers on a cluster that has pods, too. They use a
-	// gateway only when the pods and all gateways at a smaller distance fail. The first is 0.
-	Distance int
 }
 
 // IsLocal reports whether the endpoint is on this cluster.
@@ -73,39 +70,13 @@ func findEndpoints(p *service, out *report) {
 	if len(p.Callers) > 0 && p.spec.PerClusterNames {
 		p.reachable = slices.Clone(p.Endpoints)
 	}
-	locality := p.Locality
-	switch locality.Mode {
-	case "weighted":
-		p.Endpoints = applyWeights(p, p.Endpoints, locality.Weights, out)
-	case "local-first":
-		if p.IsLocal {
-			setDistances(p)
-			checkLocalityOrder(p, out)
-		}
-	}
-	sharesGatewayNamespace := func(c CallerNamespace) bool {
-		return p.EastWestGateway != nil && c.Namespace == p.EastWestGateway.Namespace
-	}
-	if len(p.Endpoints) > 1 && slices.ContainsFunc(p.Callers, sharesGatewayNamespace) {
-		out.problem(p.intent.Path, "clients in namespace %s, which is that of the east-west gateway, reach only local instances: move them to another namespace", p.EastWestGateway.Namespace)
+	if p.Locality.Mode == "weighted" {
+		p.Endpoints = applyWeights(p, p.Endpoints, p.Locality.Weights, out)
 	}
 }
 
 func (p *service) localEndpoint() Endpoint {
-	return Endpoint{Cluster: p.cluster.Path, Pods: new(p.Pods), Weight: 1, Addresses: []string{p.KubernetesHost}, Locality: localityName(p.clusterSpec, "")}
-}
-
-// setDistances numbers the gateways by their locality, without gaps. The first endpoint is local.
-func setDistances(p *service) {
-	gateways := p.Endpoints[1:]
-	priorities := make([]int, len(gateways))
-	for i, e := range gateways {
-		priorities[i] = localityPriority(p.Endpoints[0].Locality, e.Locality, p.Locality.Failover)
-	}
-	used := slices.Compact(slices.Sorted(slices.Values(priorities)))
-	for i := range gateways {
-		gateways[i].Distance = slices.Index(used, priorities[i])
-	}
+	return Endpoint{Cluster: p.cluster.Path, Pods: new(p.Pods), Weight: 1, Addresses: []string{p.KubernetesHost}, Locality: localityName(p.clusterSpec)}
 }
 
 // remoteEndpoint returns another cluster, which is reached through its east-west
@@ -120,13 +91,7 @@ func remoteEndpoint(p *service, cluster *intent.Object, out *report) (Endpoint, 
 	if s.Addresses = dialableAddresses(p, path, g, out); len(s.Addresses) == 0 {
 		return Endpoint{}, false
 	}
-	// A cluster in the same zone as this one gets a sub-zone of its own, so that
-	// local instances still come first.
-	subzone := ""
-	if p.IsLocal && record.Region == p.clusterSpec.Region && record.Zone == p.clusterSpec.Zone {
-		subzone = path.Segment(2) + "." + path.Segment(4)
-	}
-	s.Locality = localityName(record, subzone)
+	s.Locality = localityName(record)
 	return s, true
 }
 
@@ -143,25 +108,6 @@ func remoteGateway(p *service, cluster *intent.Object, r intent.GatewayRole, out
 
 // roleNouns names the gateway roles in messages.
 var roleNouns = map[intent.GatewayRole]string{intent.EastWest: "east-west", intent.Ingress: "ingress", intent.Egress: "egress"}
-
-// checkLocalityOrder reports why local instances don't come first. With a host name among the
-// endpoints, such as the Kubernetes name, Istio orders them only by region and zone, see [Entry.IsOrderedByLabels].
-func checkLocalityOrder(p *service, out *report) {
-	if p.knowsPodPorts() && !hasGatewayHostName(p.Endpoints) {
-		return
-	}
-	for _, s := range p.Endpoints {
-		other := p.state.Get(s.Cluster).ClusterSpec()
-		switch {
-		case s.IsLocal():
-		case p.clusterSpec.Region == "":
-			out.problem(p.intent.Path, "this cluster has no region, so local instances can't come first: add region and zone to its record")
-			return
-		case p.clusterSpec.Zone == "" && other.Region == p.clusterSpec.Region:
-			out.clusterProblem(p.intent.Path, "this cluster and %s are both in region %s, so local instances can't come first: add zones to their records", s.Cluster.ClusterName(), other.Region)
-		}
-	}
-}
 
 // applyWeights gives each endpoint its share from the intent, and drops endpoints without one.
 func applyWeights(p *service, servers []Endpoint, weights map[string]int, out *report) []Endpoint {

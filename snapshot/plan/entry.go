@@ -2,7 +2,6 @@ package plan
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/routing"
@@ -12,38 +11,36 @@ import (
 // An Entry is the meaning of the global name in one namespace, and becomes ServiceEntries.
 // The DestinationRule and the VirtualService for the global name follow from it.
 //
-// The global name means different things to a caller and to an east-west gateway. A caller may
-// be routed to any cluster. A gateway must only route into its own cluster: if it knew other
-// clusters' gateways for the global name, it would send calls in circles.
+// The Kubernetes Service chooses the pods, so an entry normally contains none. See docs/design/routing.md.
 //
-// Where the service runs, an entry selects its pods. Proxies then balance each call over the
-// ready ones, and fail over from them to gateways. That needs the pods' ports, and an intent may
-// state only those of the Kubernetes Service, which can map them to others. An entry then has the
-// Kubernetes name as its endpoint, and so the ClusterIP. If it has no other, a route takes callers on
-// to the Service's own endpoints. Only a gateway that has to tell versions apart can't do without the
-// pods, and takes their ports to be those of the Service.
-//
-// A ServiceEntry selects pods of its own namespace only, so it is in the service's namespace,
-// and exported to the one that sees it. istiod joins the endpoints of a host in one namespace. So if
-// only the gateway's entry selects pods, callers in the service's namespace have theirs in the gateway's.
+// - If the service runs only on other clusters, the endpoints are their east-west gateways.
+// - If calls stay on this cluster, routes lead to the Kubernetes name. Calls that no route matches go to the ClusterIP.
+// - If both apply, the endpoints are the gateways, and [Entry.Aggregates] put the Kubernetes name before them.
 type Entry struct {
-	Host          string               // the global name, except for ingress gateways and instances
-	Namespace     string               // of the ServiceEntries
-	VisibleTo     string               // the namespace that sees them, in which the other objects for the host are
-	SelectsPods   bool                 // proxies get each pod as an endpoint, not the Kubernetes name
-	IsForGateway  bool                 // it is for the east-west gateway
-	IsForIngress  bool                 // it is for ingress gateways, see [findIngressEntries]
-	IsRetained    bool                 // it is for a former global name
-	RetainedPorts []intent.ServicePort // that only the east-west gateway still knows
-	Instance      intent.Path          // the cluster, if the entry belongs to an [Instance]
-	Endpoints     []Endpoint
-	Clients       []intent.Path // that need it
+	Host         string      // the global name, except for gateways and instances
+	Namespace    string      // of the ServiceEntries
+	VisibleTo    string      // the namespace that sees them, in which the other objects for the host are
+	HasPods      bool        // the local endpoint is in the ServiceEntry
+	SelectsPods  bool        // that endpoint is the pods with the app's labels, and not the ClusterIP
+	IsForGateway bool        // it is for the east-west gateway
+	IsForIngress bool        // it is for ingress gateways, see [findIngressEntries]
+	Instance     intent.Path // the cluster, if the entry belongs to an [Instance]
+	Endpoints    []Endpoint
+	Clients      []intent.Path // that need it
 
 	TLSMode       string // as in [intent.Management]
 	LoadBalancing *routing.LoadBalancing
 	Keepalive     *Keepalive // it may be nil
 	Subsets       []Subset
+	Aggregates    []Aggregate
 	Routes        *RouteTable // for the global name and the alias; it may be nil
+}
+
+// An Aggregate makes a subset of an entry's host fail over between other destinations.
+// See https://www.envoyproxy.io/docs/envoy/latest/intro/arch_overview/upstream/aggregate_cluster.
+type Aggregate struct {
+	Subset  string        // "" for the whole host
+	Members []Destination // in the order of their use, without ports and weights
 }
 
 // newEntry returns an entry for the global name with some endpoints.
@@ -53,16 +50,12 @@ func newEntry(p *service, namespace string, endpoints []Endpoint) Entry {
 		e.Endpoints = slices.Clone(endpoints)
 		e.Endpoints[0].Locality = ""
 	}
-	if hasLocalEndpoint(endpoints) && p.knowsPodPorts() {
+	e.HasPods = hasLocalEndpoint(endpoints) && (len(endpoints) == 1 || p.usesCalledAddress())
+	// Sidecars have no list of endpoints for the Kubernetes name of such a service.
+	if e.HasPods && (p.IsHeadless || p.usesCalledAddress() && selectsVersions(p)) {
 		e.SelectsPods, e.Namespace = true, p.Namespace
 	}
 	return e
-}
-
-// knowsPodPorts reports whether the intents say at which ports the pods take calls. A headless
-// Service can't map ports.
-func (p *service) knowsPodPorts() bool {
-	return p.IsHeadless || !slices.ContainsFunc(p.Ports, hasNoTargetPort)
 }
 
 // findEntries lists the entries for the global name on this cluster, in the order of the
@@ -75,39 +68,46 @@ func findEntries(p *service) []Entry {
 		return nil // all callers share one entry, which selects the pods
 	}
 	var out []Entry
-	if p.EastWestGateway != nil {
-		out = append(out, newGatewayEntry(p))
-	}
 	for _, c := range p.Callers {
-		switch {
-		case len(out) > 0 && out[0].IsForGateway && out[0].VisibleTo == c.Namespace:
-			out[0].Clients = c.Clients // a namespace sees one global name: these callers share the gateway's
-		case len(p.Endpoints) > 0:
+		// The gateway must not send calls on to other clusters, and a namespace sees only one entry for a host.
+		isGatewayHost := p.EastWestGateway != nil && c.Namespace == p.EastWestGateway.Namespace && p.Host == p.GatewayHost
+		if len(p.Endpoints) > 0 && !isGatewayHost {
 			e := newEntry(p, c.Namespace, p.Endpoints)
 			e.Clients = c.Clients
-			if !p.knowsPodPorts() && len(out) > 0 && out[0].SelectsPods && out[0].Namespace == e.Namespace {
-				e.Namespace = p.EastWestGateway.Namespace
-			}
 			out = append(out, e)
 		}
 	}
-	slices.SortFunc(out, func(a, b Entry) int { return strings.Compare(a.VisibleTo, b.VisibleTo) })
 	return out
 }
 
-// newGatewayEntry returns the entry of the east-west gateway.
-func newGatewayEntry(p *service) Entry {
-	e := newEntry(p, p.EastWestGateway.Namespace, []Endpoint{p.localEndpoint()})
-	e.IsForGateway, e.RetainedPorts = true, p.retained.ports
-	if selectsVersions(p) {
-		e.SelectsPods, e.Namespace = true, p.Namespace
+// planGatewayEntries returns the entries that lead from the gateway host to the Kubernetes Service, on a cluster with
+// a domain of its own and after the Service was renamed. A ClusterIP can't tell versions apart, so labels do.
+func planGatewayEntries(p *service) (out []Entry) {
+	for _, host := range gatewayHosts(p) {
+		if host == p.KubernetesHost {
+			continue
+		}
+		e := newEntry(p, p.EastWestGateway.Namespace, []Endpoint{p.localEndpoint()})
+		e.Host, e.IsForGateway, e.TLSMode, e.Subsets = host, true, intent.TLSMutual, gatewaySubsets(p)
+		if selectsVersions(p) {
+			e.SelectsPods, e.Namespace = true, p.Namespace
+		}
+		out = append(out, e)
 	}
-	return e
+	return out
+}
+
+// gatewayHosts returns the hosts for which the east-west gateway of this cluster accepts calls.
+func gatewayHosts(p *service) []string {
+	if p.EastWestGateway == nil {
+		return nil
+	}
+	return append([]string{p.GatewayHost}, p.retained.hosts...)
 }
 
 // findIngressEntries lists the entries by which the ingress gateways of this cluster reach other
-// clusters, too. They have a host of their own, because ingress and east-west gateways usually
-// share a namespace, and with it the meaning of the global name.
+// clusters, too. They have a host of their own, so that the routes of clients
+// in the same namespace don't apply to them.
 func findIngressEntries(p *service) []Entry {
 	if !p.ingressReachesOtherClusters() {
 		return nil
@@ -143,7 +143,7 @@ func (p *service) hasSpanningIngress() bool {
 	if p.isFormer {
 		hasPeers = len(p.servers) > 0 && p.visibility.Scope() != intent.ScopeDefault
 	}
-	if !hasPeers || !p.spec.HasSidecar() || p.needsSimpleTLS() || !p.knowsPodPorts() ||
+	if !hasPeers || !p.spec.HasSidecar() || p.needsSimpleTLS() ||
 		!slices.ContainsFunc(p.intents, func(in *intent.Object) bool { return p.state.ExternalHost(in) != "" }) {
 		return false
 	}
@@ -171,17 +171,10 @@ func planEntry(p *service, e *Entry, out *report) {
 		}
 		e.TLSMode = intent.TLSMutual
 	}
-	if e.IsForGateway {
-		e.Subsets = gatewaySubsets(p)
-	} else {
-		e.Subsets, e.LoadBalancing = callerSubsets(p, e), entryLoadBalancing(p, e, out)
-		e.Keepalive = newKeepalive(p.statedKeepalive, e.Endpoints)
-	}
-	if len(e.Clients) > 0 { // a gateway routes connections by their SNI
+	e.LoadBalancing, e.Keepalive = entryLoadBalancing(p, e, out), newKeepalive(p.statedKeepalive, e.Endpoints)
+	planSubsets(p, e)
+	if !e.IsForIngress {
 		e.Routes = entryRoutes(p, e, out)
-	}
-	if e.HasPodsAndGateways() && !e.IsOrderedByLabels() && p.Locality.Mode == "weighted" {
-		out.problem(p.intent.Path, "the shares of other clusters don't fail over to this one, because a gateway has a host name: give it IP addresses")
 	}
 }
 
@@ -197,25 +190,20 @@ func entryLoadBalancing(p *service, e *Entry, out *report) *routing.LoadBalancin
 	return p.LoadBalancing
 }
 
-// CrossesClusters reports whether calls by the entry come from another cluster or go to one.
-func (e *Entry) CrossesClusters() bool { return e.IsForGateway || hasRemoteEndpoint(e.Endpoints) }
+// CrossesClusters reports whether calls by the entry can go to another cluster.
+func (e *Entry) CrossesClusters() bool { return hasRemoteEndpoint(e.Endpoints) }
 
 // CanFailOver reports whether calls by the entry have another cluster to go to when one fails.
 func (e *Entry) CanFailOver() bool { return len(e.Endpoints) > 1 }
 
-// HasPodsAndGateways reports whether calls by the entry go straight to pods, and to other clusters.
-func (e *Entry) HasPodsAndGateways() bool { return e.SelectsPods && e.CanFailOver() }
+// HasPodsAndGateways reports whether calls by the entry go to this cluster and to other clusters.
+func (e *Entry) HasPodsAndGateways() bool { return hasLocalEndpoint(e.Endpoints) && e.CanFailOver() }
 
-// NeedsDNS reports whether proxies must resolve a host name among the endpoints.
+// NeedsDNS reports whether proxies must resolve the endpoints. An aggregate needs this too, even for IP addresses,
+// because a patch can't remove the EDS settings of a cluster.
 func (e *Entry) NeedsDNS() bool {
-	return hasLocalEndpoint(e.Endpoints) && !e.SelectsPods || hasGatewayHostName(e.Endpoints)
+	return e.HasPods && !e.SelectsPods || e.HasPodsAndGateways() || hasGatewayHostName(e.Endpoints)
 }
-
-// IsOrderedByLabels reports whether labels tell proxies to use the pods first, and then the
-// gateways by their [Endpoint.Distance]. Otherwise proxies compare localities, by which a gateway
-// may be as near as a pod in another zone. istiod can't order endpoints by labels if it has to
-// send them with host names: it panics if they have several localities.
-func (e *Entry) IsOrderedByLabels() bool { return e.HasPodsAndGateways() && !e.NeedsDNS() }
 
 // AddressWeights returns the weight of each address of each endpoint, so that an endpoint
 // gets its share however many addresses it has. If all weights are equal, they are 0.

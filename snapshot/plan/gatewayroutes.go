@@ -24,13 +24,15 @@ func GatewayRoutes(st *state.State, svc, cluster *intent.Object) (routes []strin
 		return nil
 	}
 	routes = append(routes, fmt.Sprint("gateway port ", TLSPort(p.EastWestGateway)))
-	for _, host := range append([]string{p.Host}, p.retained.hosts...) {
+	for _, host := range gatewayHosts(p) {
 		routes = append(routes, "name "+host)
 	}
-	for _, subset := range gatewaySubsets(p) {
-		routes = append(routes, "subset "+subset.Name)
+	for _, selector := range gatewaySelectors(p) {
+		if route := "subset " + selector.on("").name(); selector.version != nil && !slices.Contains(routes, route) {
+			routes = append(routes, route)
+		}
 	}
-	for _, port := range slices.Concat(p.Ports, p.retained.ports) {
+	for _, port := range p.Ports {
 		routes = append(routes, fmt.Sprint("port ", port.Port))
 	}
 	return routes
@@ -44,9 +46,19 @@ func (r *CallerRoutes) GatewayRoutesNeeded(server intent.Path, share *CallShare,
 		return nil, nil
 	}
 	e := &r.plan.Endpoints[i]
-	routes = []string{"name " + r.Host, fmt.Sprint("port ", port), fmt.Sprint("gateway port ", e.Port)}
-	if share.Subset != "" {
-		routes = append(routes, "subset "+share.Subset)
+	routes = []string{"name " + r.plan.GatewayHost, fmt.Sprint("port ", port), fmt.Sprint("gateway port ", e.Port)}
+	if share.Version != nil {
+		routes = append(routes, "subset "+selectorOf(r.plan, share.Subset).on("").name())
 	}
 	return routes, e.Gateway
+}
+
+// ServerName returns the SNI by which Istio's proxies name a port and a subset of a host.
+func ServerName(host string, port int, subset string) string {
+	return fmt.Sprintf("outbound_.%d_.%s_.%s", port, subset, host)
+}
+
+// ServerName returns the SNI with which a share of the calls to a port arrives on another cluster.
+func (r *CallerRoutes) ServerName(share *CallShare, port int) string {
+	return ServerName(r.plan.GatewayHost, port, selectorOf(r.plan, share.Subset).on(intent.OtherClusters).name())
 }

@@ -7,7 +7,7 @@ import (
 )
 
 // An Instance is the service on one cluster, which callers can choose by a name of its own. The name
-// exists on the callers' cluster alone: their proxies ask the gateway for the global name, so the serving
+// exists on the callers' cluster alone: their proxies ask the gateway for the usual host, so the serving
 // cluster needs no further object.
 type Instance struct {
 	Cluster    intent.Path
@@ -44,6 +44,14 @@ func planInstances(p *service, out *report) (instances []Instance) {
 				e.TLSMode = intent.TLSMutual
 			}
 			e.LoadBalancing, e.Keepalive = entryLoadBalancing(p, &e, nil), newKeepalive(p.statedKeepalive, e.Endpoints)
+			if endpoint.IsLocal() && !p.usesCalledAddress() {
+				e.Routes = &RouteTable{Hosts: []string{host}}
+				for _, port := range p.Ports {
+					if port.Protocol.IsHTTP() {
+						e.Routes.HTTP = append(e.Routes.HTTP, *httpRoute(p, entryLocation(p, &e), defaultRule, port, nil))
+					}
+				}
+			}
 			instance.Entries = append(instance.Entries, e)
 		}
 		instances = append(instances, instance)

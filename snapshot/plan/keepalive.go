@@ -13,14 +13,9 @@ type Keepalive struct {
 	Probes         int
 }
 
-var (
-	// defaultKeepalive keeps a connection in the tables of NAT gateways and load balancers, which
-	// forget idle ones after a few minutes. The connection survives a short outage.
-	defaultKeepalive = Keepalive{Time: 30 * time.Second, Interval: 10 * time.Second, Probes: 3}
-
-	// failoverKeepalive gives up early, because another cluster can take the calls.
-	failoverKeepalive = Keepalive{Time: 4 * time.Second, Interval: time.Second, Probes: 3}
-)
+// defaultKeepalive keeps a connection in the tables of NAT gateways and load balancers. Its timeout of 30 s
+// outlasts a short outage, and a server that pauses reading.
+var defaultKeepalive = Keepalive{Time: 15 * time.Second, Interval: 5 * time.Second, Probes: 3}
 
 // Timeout returns the time of silence after which a connection is closed.
 func (k *Keepalive) Timeout() time.Duration { return k.Time + time.Duration(k.Probes)*k.Interval }
@@ -32,9 +27,6 @@ func newKeepalive(stated *routing.TCPKeepalive, endpoints []Endpoint) *Keepalive
 		return nil
 	}
 	k := defaultKeepalive
-	if len(endpoints) > 1 {
-		k = failoverKeepalive
-	}
 	if stated != nil {
 		if d, err := time.ParseDuration(stated.Time); err == nil {
 			k.Time = d

@@ -53,7 +53,7 @@ func (p *service) hasOwnVirtualService() bool {
 func kubernetesHostLocations(p *service, out *report) []callerLocation {
 	visibility := map[string]bool{}
 	for _, e := range p.Entries {
-		visibility[e.VisibleTo] = len(e.Clients) > 0 && hasRemoteEndpoint(e.Endpoints)
+		visibility[e.VisibleTo] = hasRemoteEndpoint(e.Endpoints)
 	}
 	var locations []callerLocation
 	for _, c := range p.Callers {
@@ -73,8 +73,6 @@ func canLeaveKubernetesHost(p *service, out *report) bool {
 		out.problem(p.intent.Path, "%s to %s stay on this cluster, because %s: call %s to reach other clusters, too", calls, p.KubernetesHost, reason, p.Host)
 	}
 	switch {
-	case !p.knowsPodPorts():
-		return false // the write has warned of it
 	case p.usesCalledAddress():
 		stay("calls", "they go to the address that the app has chosen")
 	case p.needsSimpleTLS():

@@ -50,14 +50,11 @@ type ConnectionRoute struct {
 // Without routing rules the global name has routes only if its entry alone would not do, and
 // users have not written their own as an Istio resource.
 //
-// Calls to the alias are routed to the global name, so that every call has the global name's
-// SNI, which the gateways accept. (Endpoints for the alias would get the SNI of the alias. With
-// the global name's SNI in their traffic policy, proxies would track load and ejections of the
-// same endpoints twice.)
+// Calls to the alias are routed to the global name, so that proxies track the load and the ejections of each endpoint once.
 func entryRoutes(p *service, e *Entry, out *report) *RouteTable {
 	var hosts []string
 	caller := entryLocation(p, e)
-	needsRoutes := caller.host != p.Host && !e.SelectsPods || e.HasPodsAndGateways() && p.Locality.Mode == "weighted"
+	needsRoutes := caller.host != p.Host || e.HasPodsAndGateways() && p.Locality.Mode != "local-first"
 	if (len(p.rules) > 0 || needsRoutes) && !p.hasOwnVirtualService() {
 		hosts = append(hosts, p.Host)
 	}

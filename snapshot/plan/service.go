@@ -16,6 +16,7 @@ type Service struct {
 	Name, Namespace string
 	Host            string   // the global name, by which clients on every cluster call the service
 	KubernetesHost  string   // its Kubernetes name on this cluster
+	GatewayHost     string   // see [state.State.GatewayHost]
 	Addresses       []string // the virtual addresses of the global name
 	Ports           []intent.ServicePort
 	Pods            Pods
@@ -28,18 +29,19 @@ type Service struct {
 	IsHeadless bool
 	IsHTTP     bool // it has an HTTP port
 
-	TLSMode         string // of calls inside a cluster, as in [intent.Management]
-	LoadBalancing   *routing.LoadBalancing
-	CircuitBreaking *routing.CircuitBreaking
-	Keepalive       *Keepalive       // of connections to the Kubernetes name; it may be nil
-	IdleTimeout     string           // a duration, or ""
-	Locality        routing.Locality // how callers choose between clusters; its mode is always set
+	TLSMode           string // of calls inside a cluster, as in [intent.Management]
+	LoadBalancing     *routing.LoadBalancing
+	CircuitBreaking   *routing.CircuitBreaking
+	Keepalive         *Keepalive       // of connections to the Kubernetes name; it may be nil
+	IdleTimeout       string           // a duration, or ""
+	HasHTTP2Keepalive bool             // the Istio release of this cluster supports it
+	Locality          routing.Locality // how callers choose between clusters; its mode is always set
 
 	Callers         []CallerNamespace // on this cluster, in namespace order
 	Endpoints       []Endpoint        // where their calls can go: this cluster first, then in path order
 	Entries         []Entry           // for the global name
 	IngressEntries  []Entry           // by which ingress gateways reach other clusters, too
-	RetainedEntries []Entry           // by which the east-west gateway still knows former global names
+	GatewayEntries  []Entry           // for the hosts of the east-west gateway that no Kubernetes Service has
 	Instances       []Instance        // that callers reach by per-cluster names
 	EastWestGateway *intent.Gateway   // through which sidecars on other clusters call it here, or nil
 
@@ -155,9 +157,10 @@ func describeService(st *state.State, svc, cluster *intent.Object) *service {
 		visibility: visibility, servers: visibility.ServersFor(cluster.Path),
 	}
 	p.Service = Service{
-		Source: sourceOf(svc), Name: spec.ServiceName, Namespace: st.Namespace(svc.Path), Host: st.Host(svc),
+		Source: sourceOf(svc), Name: spec.ServiceName, Namespace: st.Namespace(svc.Path), Host: st.Host(svc), GatewayHost: st.GatewayHost(svc),
 		Ports: spec.AllPorts(), IPFamilies: clusterIPFamilies(cluster), TLSMode: spec.TLSMode(),
 		IsLocal: p.runsOn(cluster.Path), IsInMesh: spec.IsInMesh(), IsHeadless: spec.Headless, IsHTTP: spec.IsHTTP(),
+		HasHTTP2Keepalive: ReleaseOf(cluster) >= 31,
 	}
 	p.KubernetesHost = p.Name + "." + p.Namespace + ".svc." + p.clusterSpec.ClusterDomain
 	if t := spec.TrafficPolicy; t != nil {
@@ -187,9 +190,6 @@ func planService(p *service, out *report) *Service {
 	if p.intents[0].Path != p.intent.Path || p.isLeftOut(state.ServicePart) {
 		return nil
 	}
-	if p.Ambient.IsServed() && p.hasRemoteClients {
-		p.Ambient.Subsets = gatewaySubsets(p)
-	}
 	if p.Ambient.Waypoint.Name != "" {
 		planWaypoint(p)
 	}
@@ -213,7 +213,7 @@ func planRoutes(p *service, out *report) {
 		for i := range p.Entries {
 			planEntry(p, &p.Entries[i], out)
 		}
-		p.IngressEntries, p.RetainedEntries = findIngressEntries(p), findRetainedEntries(p)
+		p.IngressEntries, p.GatewayEntries = findIngressEntries(p), planGatewayEntries(p)
 		for i := range p.IngressEntries {
 			planEntry(p, &p.IngressEntries[i], out)
 		}
@@ -261,7 +261,7 @@ func findEastWestGateway(p *service, out *report) {
 		out.problem(p.intent.Path, "this cluster has no east-west gateway, so clients on other clusters can't reach the service here: add one to the cluster's gateways")
 		return
 	}
-	retainNames(p)
+	p.retained = findRetainedNames(p.state, p.intent, p.state.DrainingRoutes(p.intent))
 }
 
 // remoteIngressClusters lists the other clusters whose ingress gateways may call the service on this one.

@@ -3,6 +3,7 @@ package plan
 import (
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/routing"
@@ -11,11 +12,12 @@ import (
 
 // A Subset selects some endpoints of a host. One without selectors has them all.
 type Subset struct {
-	Name     string
-	Version  map[string]string // selects the pods with these labels
-	Cluster  string            // selects the gateway of provider/cluster
-	IsLocal  bool              // it has no gateways
-	IsRemote bool              // its calls go to gateways, and only if all of them fail to pods
+	Name    string
+	Labels  map[string]string // selects the pods with these labels
+	Cluster string            // selects the gateway of provider/cluster
+
+	IsForGateway  bool   // the east-west gateway uses it for calls from other clusters
+	GatewaySubset string // if the endpoints are gateways: the subset that callers ask them for
 }
 
 // A subsetSelector selects the instances for a share of a routing rule: those of a version,
@@ -28,19 +30,16 @@ type subsetSelector struct {
 // name returns the subset's name, or "" when every instance is selected.
 func (s subsetSelector) name() string { return naming.Subset(s.version, s.cluster) }
 
-// subsetSelectors lists the selectors of the routing rules and of the locality's weights, each
-// once, in the order of the subset names.
+// on returns the selector for the same version on another cluster, or on all clusters for "".
+func (s subsetSelector) on(cluster string) subsetSelector { return subsetSelector{s.version, cluster} }
+
+// subsetSelectors lists the selectors that routes can name, some of them repeatedly. The first selects all instances.
 func subsetSelectors(p *service) []subsetSelector {
-	byName := map[string]subsetSelector{}
-	for _, r := range append(slices.Clip(p.rules), defaultRule) {
-		for _, subset := range r.Spec.Subsets(p.Locality.Mode == "weighted" && p.knowsPodPorts()) {
-			selector := subsetSelector{subset.Version, subset.Cluster}
-			byName[selector.name()] = selector
+	out := []subsetSelector{{}}
+	for _, r := range p.rules {
+		for _, subset := range r.Spec.Subsets() {
+			out = append(out, subsetSelector{subset.Version, subset.Cluster})
 		}
-	}
-	var out []subsetSelector
-	for _, name := range slices.Sorted(maps.Keys(byName)) {
-		out = append(out, byName[name])
 	}
 	return out
 }
@@ -55,98 +54,96 @@ func selectsVersions(p *service) bool {
 	return slices.ContainsFunc(gatewaySelectors(p), func(selector subsetSelector) bool { return selector.version != nil })
 }
 
-// serviceSubsets returns the subsets of the Kubernetes name, which select the pods of
-// each version. If the global name is the Kubernetes name, gateways also make their
-// filter chains from them.
-func serviceSubsets(p *service) []Subset {
-	selectors := map[string]subsetSelector{}
-	for _, selector := range subsetSelectors(p) {
-		if selector.version != nil {
-			selectors[naming.Subset(selector.version, "")] = subsetSelector{version: selector.version}
-		}
-	}
-	if p.HasKubernetesHost() {
-		for _, selector := range gatewaySelectors(p) {
-			selectors[selector.name()] = selector
-		}
-	}
-	return instanceSubsets(selectors)
-}
-
-// gatewaySubsets returns the subsets of the global name for an east-west gateway: every
-// subset that a client on any cluster may ask for.
-func gatewaySubsets(p *service) []Subset {
-	selectors := map[string]subsetSelector{}
-	for _, selector := range gatewaySelectors(p) {
-		selectors[selector.name()] = selector
-	}
-	return instanceSubsets(selectors)
-}
-
-// instanceSubsets returns subsets for a cluster on which the instances run. They
-// have only the version's labels: a call that names a cluster has already arrived
-// there.
-func instanceSubsets(selectors map[string]subsetSelector) []Subset {
-	var out []Subset
-	for _, name := range slices.Sorted(maps.Keys(selectors)) {
-		s := Subset{Name: name}
-		if version := selectors[name].version; version != nil {
-			s.Version = version.Labels
-		}
-		out = append(out, s)
-	}
-	return out
-}
-
-// callerSubsets returns the subsets of an entry's host that the routes of its callers can name.
-func callerSubsets(p *service, e *Entry) []Subset {
-	caller, selectors, isNamed := entryLocation(p, e), subsetSelectors(p), map[string]bool{}
-	for _, selector := range append(selectors, subsetSelector{}) {
-		for _, to := range reachableDestinations(p, caller, selector.version, selector.cluster) {
-			isNamed[to.Subset] = isNamed[to.Subset] || to.Host == e.Host
-		}
-	}
-	var out []Subset
-	for _, selector := range selectors {
-		if isNamed[selector.name()] {
-			out = append(out, callerSubset(p, e, selector))
-		}
-	}
-	return out
-}
-
-// callerSubset returns the subset of an entry's host for a selector. Only pods are selected by
-// their version: a gateway learns it from the subset's name.
-func callerSubset(p *service, e *Entry, selector subsetSelector) Subset {
-	s := Subset{Name: selector.name(), IsRemote: selector.cluster == intent.OtherClusters}
-	switch selector.cluster {
-	case p.cluster.Path.ClusterName():
-		s.Version, s.IsLocal = map[string]string{}, true
-		if selector.version != nil {
-			maps.Copy(s.Version, selector.version.Labels)
-		}
-		maps.Copy(s.Version, p.Pods.Labels)
-	case "", intent.OtherClusters:
-		if selector.version != nil && e.SelectsPods {
-			s.Version = selector.version.Labels
-		} else if hasLocalEndpoint(e.Endpoints) && !e.SelectsPods {
-			s.IsRemote = true // the ClusterIP leads to all versions
-		}
-	default:
-		s.Cluster = selector.cluster
+// podSubset returns the subset of the pods that have a selector's version.
+func podSubset(selector subsetSelector) Subset {
+	s := Subset{Name: selector.name()}
+	if selector.version != nil {
+		s.Labels = selector.version.Labels
 	}
 	return s
 }
 
-// selectorOf returns the selector of a subset. The subsets of the Kubernetes name select only a version.
+// uniqueSubsets sorts subsets by name. It removes duplicates, and the subset that stands for the whole host.
+func uniqueSubsets(subsets []Subset) []Subset {
+	subsets = slices.DeleteFunc(subsets, func(s Subset) bool { return s.Name == "" })
+	slices.SortFunc(subsets, func(a, b Subset) int { return strings.Compare(a.Name, b.Name) })
+	return slices.CompactFunc(subsets, func(a, b Subset) bool { return a.Name == b.Name })
+}
+
+// serviceSubsets returns the subsets of the Kubernetes name.
+func serviceSubsets(p *service) (out []Subset) {
+	for _, selector := range subsetSelectors(p) {
+		out = append(out, podSubset(selector.on("")))
+	}
+	if p.EastWestGateway != nil && p.GatewayHost == p.KubernetesHost {
+		out = append(out, gatewaySubsets(p)...)
+	}
+	return uniqueSubsets(out)
+}
+
+// gatewaySubsets returns the subsets that other clusters may ask the east-west gateway for. They are separate from
+// the subsets of local callers, whose limits and TLS mode must not apply to the gateway.
+func gatewaySubsets(p *service) (out []Subset) {
+	for _, selector := range gatewaySelectors(p) {
+		s := podSubset(selector.on(intent.OtherClusters))
+		s.IsForGateway = true
+		out = append(out, s)
+	}
+	return uniqueSubsets(out)
+}
+
+// planSubsets adds the subsets and the aggregates that the routes of an entry's callers can name.
+func planSubsets(p *service, e *Entry) {
+	caller, isPlanned := entryLocation(p, e), map[string]bool{}
+	for _, selector := range subsetSelectors(p) {
+		for _, to := range reachableDestinations(p, caller, selector.version, selector.cluster) {
+			if to.Host != e.Host || isPlanned[to.Subset] {
+				continue
+			}
+			isPlanned[to.Subset] = true
+			if to.Subset == selector.name() {
+				addSubset(p, e, selector)
+			} else {
+				addSubset(p, e, selector.on(intent.OtherClustersFirst))
+			}
+		}
+	}
+	e.Subsets = uniqueSubsets(e.Subsets)
+	slices.SortFunc(e.Aggregates, func(a, b Aggregate) int { return strings.Compare(a.Subset, b.Subset) })
+}
+
+// addSubset adds a subset to an entry, and returns it as a destination. A gateway has no version labels:
+// it learns the version from the server name.
+func addSubset(p *service, e *Entry, selector subsetSelector) Destination {
+	own := p.cluster.Path.ClusterName()
+	s := Subset{Name: selector.name(), GatewaySubset: selector.on(intent.OtherClusters).name()}
+	switch {
+	case selector.cluster == own && !e.HasPods:
+		return Destination{Host: p.KubernetesHost, Subset: selector.on("").name()}
+	case selector.cluster == own, !e.CrossesClusters():
+		s = Subset{Name: s.Name, Labels: maps.Clone(p.Pods.Labels)}
+		maps.Copy(s.Labels, podSubset(selector).Labels)
+	case strings.Contains(selector.cluster, "/"):
+		s.Cluster = selector.cluster
+	case selector.cluster != intent.OtherClusters && e.HasPodsAndGateways():
+		members := []Destination{addSubset(p, e, selector.on(own)), addSubset(p, e, selector.on(intent.OtherClusters))}
+		if selector.cluster == intent.OtherClustersFirst {
+			slices.Reverse(members)
+		}
+		e.Aggregates = append(e.Aggregates, Aggregate{Subset: s.Name, Members: members})
+	}
+	e.Subsets = append(e.Subsets, s)
+	return Destination{Host: e.Host, Subset: s.Name}
+}
+
+// selectorOf returns the selector of a subset that a route names.
 func selectorOf(p *service, subset string) subsetSelector {
-	selectors := subsetSelectors(p)
-	i := slices.IndexFunc(selectors, func(s subsetSelector) bool { return s.name() == subset })
-	if i < 0 {
-		i = slices.IndexFunc(selectors, func(s subsetSelector) bool { return naming.Subset(s.version, "") == subset })
+	for _, s := range subsetSelectors(p) {
+		for _, candidate := range []subsetSelector{s, s.on(""), s.on(intent.OtherClustersFirst)} {
+			if candidate.name() == subset {
+				return candidate
+			}
+		}
 	}
-	if i < 0 || subset == "" {
-		return subsetSelector{}
-	}
-	return selectors[i]
+	return subsetSelector{}
 }

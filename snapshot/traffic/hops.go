@@ -339,7 +339,7 @@ func (t *trace) arrive(d *departure, share *plan.CallShare, to response.Destinat
 	var seen []request
 	for _, q := range requests {
 		if server != t.cluster && share.TLSMode == intent.TLSMutual && !s.state.MayUseAmbient() {
-			q.serverName = fmt.Sprintf("outbound_.%d_.%s_.%s", t.port.Port, share.Subset, d.table.Host)
+			q.serverName = d.table.ServerName(share, t.port.Port)
 		}
 		seen = append(seen, q.normalized(clusterSpec(s.state, server)))
 	}

@@ -14,6 +14,9 @@ import (
 // that is long, or that could mean another selection too, ends in two dashes and a
 // hash.
 func Subset(version *routing.Version, cluster string) string {
+	if version == nil && !strings.Contains(cluster, "/") {
+		return cluster // no cluster, or several
+	}
 	var words, exact []string
 	if version != nil {
 		for _, key := range slices.Sorted(maps.Keys(version.Labels)) {
@@ -26,9 +29,7 @@ func Subset(version *routing.Version, cluster string) string {
 		words = append(words, "on", cluster)
 		exact = append(exact, "", cluster)
 	}
-	if len(words) == 0 {
-		return ""
-	}
+
 	plain := strings.Join(exact, "-")
 	if cluster == "" && len(exact) == 2 && DNSLabel(plain) == plain && exact[1] != "" && len(plain) <= maxObjectName &&
 		!strings.Contains(exact[0], "-") && !strings.Contains(plain, "--") {
