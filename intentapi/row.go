@@ -162,7 +162,7 @@ func (b *rowBuilder) addService(o *intent.Object, spec *intent.ServiceSpec) {
 	b.addWide("Routes", b.names(intent.KindRoutingRule, o.Path)...)
 	b.addWide("App", spec.App)
 	b.addWide("Namespace", b.State.Namespace(o.Path))
-	b.addWide("Pods", spec.AppLabel)
+	b.addWide("Pods", b.State.PodLabels(o))
 }
 
 func (b *rowBuilder) addClient(o *intent.Object, spec *intent.ClientSpec) {

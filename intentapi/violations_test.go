@@ -77,7 +77,6 @@ func TestInvalidInput(t *testing.T) {
 				"/metadata/name", "is missing",
 				"/spec/Protocol", "is not a known field",
 				"/spec/app", "must be a string, is a number",
-				"/spec/appLabel", "is missing",
 				"/spec/headless", "must be a boolean, is a string",
 				"/spec/port", "must be a whole number, is a string",
 				"/spec/ports/0/port", "must be a whole number, is a number",

@@ -146,7 +146,7 @@ func useSuffix(t *testing.T, s *Store) {
 	mustPropose(t, s, rules.Command{Kind: rules.Transact, At: time.Now().UTC(), Ops: []intent.Op{
 		op(group, &intent.GroupSpec{Namespace: "shop"}),
 		op(group+"/traffic-group-intents/t", &intent.TrafficGroupSpec{}),
-		op(group+"/traffic-group-intents/t/inbound-intents/i", &intent.ServiceSpec{App: "web", ServiceName: "web"}),
+		op(group+"/traffic-group-intents/t/inbound-intents/i", &intent.ServiceSpec{App: "web", AppLabel: "app=web", ServiceName: "web"}),
 	}})
 }
 

@@ -167,11 +167,12 @@ func randomGroup(t *testing.T, rt *rapid.T, path intent.Path) intent.Op {
 	}
 	spec.GatewayAPI = rapid.Bool().Draw(rt, "gateway API")
 	spec.SidecarScope = rapid.Bool().Draw(rt, "sidecar scope")
-	spec.ServiceAccounts = map[string]string{}
+	spec.ServiceAccounts, spec.AppLabels = map[string]string{}, map[string]map[string]string{}
 	for _, app := range []string{"server", "client"} {
 		if rapid.Bool().Draw(rt, app+" has an account") {
 			spec.ServiceAccounts[app] = app + "-sa"
 		}
+		spec.AppLabels[app] = map[string]string{"app": drawOne(rt, app+"'s label", app, "shared"), "release": "a"}
 	}
 	return fleettest.PutOp(t, path, spec)
 }
@@ -241,7 +242,7 @@ func randomService(rt *rapid.T, in intent.Path, n int) *intent.ServiceSpec {
 		spec.ServiceMesh = "none"
 	}
 	if rapid.Bool().Draw(rt, "shared pods") {
-		spec.AppLabel, spec.Port = "app=shared", 8080+n
+		spec.AppLabel, spec.Port = drawOne(rt, "appLabel", "app=shared", ""), 8080+n
 	}
 	spec.Headless = rapid.Bool().Draw(rt, "headless")
 	spec.Scope = intent.Scope(drawOne(rt, "scope", "", "fleet", "region", "label:tier", "label:index"))

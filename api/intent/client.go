@@ -10,7 +10,7 @@ import (
 // ClientSpec is an app that calls an inbound service.
 type ClientSpec struct {
 	App            string    `json:"app"`
-	AppLabel       string    `json:"appLabel"`
+	AppLabel       string    `json:"appLabel,omitempty"` // key=value; overrides the labels of the app
 	ServiceName    string    `json:"serviceName,omitempty"`
 	Namespaces     []string  `json:"namespaces" max:"64"` // required, but may be empty
 	CIDRs          []string  `json:"cidrs"`               // required, but may be empty
@@ -51,7 +51,9 @@ func (c *ClientSpec) normalize() {
 
 func (c *ClientSpec) validate(v *field.Violations) {
 	v.In("app").Check(field.CheckName(c.App))
-	v.In("appLabel").Check(field.CheckAppLabel(c.AppLabel))
+	if c.AppLabel != "" {
+		v.In("appLabel").Check(field.CheckAppLabel(c.AppLabel))
+	}
 	if c.ServiceName != "" {
 		v.In("serviceName").Check(field.CheckDNSLabel(c.ServiceName))
 	}

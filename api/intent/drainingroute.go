@@ -27,12 +27,12 @@ type DrainingRouteSpec struct {
 	Rollout Path `json:"rollout,omitempty"` // the wait begins when this rollout has ended
 }
 
-// AppPods identifies the pods that the services of one app select by one label.
+// AppPods identifies the pods that the services of one app select by the same labels.
 type AppPods struct {
 	Group     Path   `json:"group"`
 	App       string `json:"app"`
 	Namespace string `json:"namespace"`
-	AppLabel  string `json:"appLabel"`
+	AppLabel  string `json:"appLabel"` // see [FormatLabels]
 }
 
 // RetainedService has the parts of a server name (SNI) that a service has lost.

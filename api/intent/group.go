@@ -11,11 +11,12 @@ import (
 // GroupSpec is a deployment intent group: a namespace, and the clusters on
 // which its apps run.
 type GroupSpec struct {
-	Namespace       string            `json:"namespace"`
-	LogicalCloud    string            `json:"logicalCloud,omitempty"`
-	Placements      []Placement       `json:"placements,omitempty" max:"1000"`
-	ServiceAccounts map[string]string `json:"serviceAccounts,omitempty" max:"1000"` // by app
-	DataPlane       DataPlane         `json:"dataPlane,omitempty"`                  // default: that of each cluster
+	Namespace       string                       `json:"namespace"`
+	LogicalCloud    string                       `json:"logicalCloud,omitempty"`
+	Placements      []Placement                  `json:"placements,omitempty" max:"1000"`
+	ServiceAccounts map[string]string            `json:"serviceAccounts,omitempty" max:"1000"` // by app
+	AppLabels       map[string]map[string]string `json:"appLabels,omitempty" max:"1000"`       // the labels of each app's pods
+	DataPlane       DataPlane                    `json:"dataPlane,omitempty"`                  // default: that of each cluster
 
 	// SidecarScope generates a Sidecar for the namespace, so that its proxies
 	// receive only the configuration of services that clients there may call.
@@ -109,5 +110,16 @@ func (g *GroupSpec) validate(v *field.Violations) {
 		at := v.In("serviceAccounts").In(app)
 		at.Check(field.CheckName(app))
 		at.Check(field.CheckDNSName(g.ServiceAccounts[app]))
+	}
+	for _, app := range slices.Sorted(maps.Keys(g.AppLabels)) {
+		at, labels := v.In("appLabels").In(app), g.AppLabels[app]
+		at.Check(field.CheckName(app))
+		at.CheckLabels(labels)
+		if len(labels) == 0 {
+			at.Add("must contain at least one label")
+		}
+		for _, key := range slices.Sorted(maps.Keys(labels)) {
+			at.In(key).Check(field.CheckNotEmpty(labels[key]))
+		}
 	}
 }

@@ -1,6 +1,7 @@
 package intent
 
 import (
+	"reflect"
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent/field"
@@ -83,6 +84,17 @@ func (r *RoutingRuleSpec) checkRedirectFields(v *field.Violations) {
 			v.In(f.field).Add("can't be used with redirect, because a redirected call is not forwarded")
 		}
 	}
+}
+
+// HTTPFields returns the JSON names of the rule's fields that are set and apply only to HTTP requests.
+func (r *RoutingRuleSpec) HTTPFields() (names []string) {
+	for f, value := range reflect.ValueOf(*r).Fields() {
+		name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
+		if name != "priority" && name != "split" && !value.IsZero() {
+			names = append(names, name)
+		}
+	}
+	return names
 }
 
 // MirrorTarget returns the path of the service that gets copies of the calls,

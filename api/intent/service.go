@@ -20,7 +20,7 @@ import (
 // The package comment lists the steps to add a field.
 type ServiceSpec struct {
 	App             string                 `json:"app"`
-	AppLabel        string                 `json:"appLabel"` // key=value on the serving pods
+	AppLabel        string                 `json:"appLabel,omitempty"` // key=value; overrides the labels of the app
 	ServiceName     string                 `json:"serviceName"`
 	Port            int                    `json:"port"`
 	Protocol        Protocol               `json:"protocol"`
@@ -132,7 +132,9 @@ func (s *ServiceSpec) normalize() {
 
 func (s *ServiceSpec) validate(v *field.Violations) {
 	v.In("app").Check(field.CheckName(s.App))
-	v.In("appLabel").Check(field.CheckAppLabel(s.AppLabel))
+	if s.AppLabel != "" {
+		v.In("appLabel").Check(field.CheckAppLabel(s.AppLabel))
+	}
 	v.In("serviceName").Check(field.CheckDNSLabel(s.ServiceName))
 	v.In("port").Check(field.CheckPort(s.Port))
 	v.In("protocol").Check(checkProtocol(s.Protocol))

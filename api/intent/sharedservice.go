@@ -103,15 +103,15 @@ func (p ServicePort) describe() string {
 }
 
 // CheckAgreement adds a violation for each field in which a service intent contradicts another one
-// of the same service. The function host returns the global name of a service intent.
-func CheckAgreement(in, other *Object, otherName field.Mention, host func(*Object) string, v *field.Violations) {
+// of the same service. The functions host and podLabels return the global name and the pod labels of a service intent.
+func CheckAgreement(in, other *Object, otherName field.Mention, host, podLabels func(*Object) string, v *field.Violations) {
 	spec, theirs := in.ServiceSpec(), other.ServiceSpec()
 	same := func(at *field.Violations, ours, theirs string) {
 		if ours != theirs {
 			at.Add("%s describes the same service with %q: give the same", otherName, theirs)
 		}
 	}
-	same(v.In("appLabel"), spec.AppLabel, theirs.AppLabel)
+	same(v.In("appLabel"), podLabels(in), podLabels(other))
 	same(v.In("globalName"), host(in), host(other))
 	same(v.In("serviceMesh"), cmp.Or(spec.ServiceMesh, "istio"), cmp.Or(theirs.ServiceMesh, "istio"))
 	if spec.IsInMesh() && theirs.IsInMesh() {

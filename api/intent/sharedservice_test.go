@@ -23,7 +23,7 @@ func TestSharedFields(t *testing.T) {
 	one, other := &Object{Spec: &given[0]}, &Object{Spec: &given[1]}
 
 	var v field.Violations
-	CheckAgreement(one, other, field.Mention{}, func(*Object) string { return "shop.mesh.internal" }, &v)
+	CheckAgreement(one, other, field.Mention{}, func(*Object) string { return "shop.mesh.internal" }, func(*Object) string { return "app=shop" }, &v)
 	if len(v.All()) > 0 {
 		t.Errorf("inbounds that give different fields contradict each other: %v", v.All())
 	}

@@ -182,10 +182,14 @@ func newApp(st *state.State, group *intent.Object, name string) *app {
 		}
 		in := st.Get(client.Path.Service())
 		a.outgoing = addCall(a.outgoing, st, in, client)
+		labels := st.PodLabels(client)
+		if labels == "" { // the pods can't be found
+			continue
+		}
 		account := cmp.Or(spec.ServiceAccount, group.GroupSpec().ServiceAccounts[name])
 		for _, namespace := range st.ClientNamespaces(client) {
 			a.workloads = append(a.workloads, workload{
-				Workload: intent.Workload{Namespace: namespace, Selector: spec.AppLabel},
+				Workload: intent.Workload{Namespace: namespace, Selector: labels},
 				path:     client.Path, account: account, isInMesh: in.ServiceSpec().HasSidecar(),
 			})
 		}
@@ -200,7 +204,7 @@ func newApp(st *state.State, group *intent.Object, name string) *app {
 func serviceWorkload(st *state.State, group, service *intent.Object) workload {
 	spec := service.ServiceSpec()
 	return workload{
-		Workload: intent.Workload{Namespace: st.Namespace(service.Path), Selector: spec.AppLabel, Service: spec.ServiceName},
+		Workload: intent.Workload{Namespace: st.Namespace(service.Path), Selector: st.PodLabels(service), Service: spec.ServiceName},
 		path:     service.Path, account: group.GroupSpec().ServiceAccounts[spec.App], ports: spec.AllPorts(), isInMesh: spec.HasSidecar(),
 	}
 }

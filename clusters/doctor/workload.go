@@ -20,7 +20,7 @@ func (e *checks) checkWorkload(w workload, plane intent.DataPlane) {
 	isService := w.Service != ""
 	switch {
 	case len(f.Pods) == 0:
-		e.add(errorIf(isService), checkPods, w.path, "Deploy the app, or correct appLabel or the placement.", "No pod has the label %s.", describePods(w.Workload))
+		e.add(errorIf(isService), checkPods, w.path, "Deploy the app, or correct its labels or its placement.", "No pod has the label %s.", describePods(w.Workload))
 	case isService && !f.HasReadyPod:
 		e.add(response.LevelError, checkPods, w.path, "Read the pods' events and logs.", "No pod with the label %s is ready.", describePods(w.Workload))
 	}
@@ -83,7 +83,7 @@ func (e *checks) checkAccounts(w workload, pods []intent.PodFacts) {
 	}
 	level, source, effect := response.LevelError, "the client's serviceAccount", "their calls get 403"
 	if w.Service != "" {
-		level, source, effect = errorIf(len(e.callers) > 0), "the group's serviceAccounts", "callers on other clusters refuse them"
+		level, source, effect = errorIf(len(e.callers) > 0), "the app's serviceAccount in its group", "callers on other clusters refuse them"
 	}
 	e.add(level, checkServiceAccount, w.path, "Set serviceAccountName in the pods, or correct "+source+".",
 		"Pods with the label %s run as %s, and the intent says %s, so %s.", describePods(w.Workload), pods[i].ServiceAccount, w.account, effect)
@@ -92,7 +92,7 @@ func (e *checks) checkAccounts(w workload, pods []intent.PodFacts) {
 // checkService compares a Kubernetes Service with its service.
 func (e *checks) checkService(w workload, s *intent.ServiceFacts) {
 	name := w.Namespace + "/" + w.Service
-	const correctSelector = "Correct the Service's selector, or appLabel."
+	const correctSelector = "Correct the Service's selector, or the app's labels."
 	switch {
 	case s == nil:
 		e.add(response.LevelError, checkService, w.path, "Create it, or correct serviceName.", "Service %s does not exist.", name)
@@ -140,6 +140,6 @@ func (e *checks) checkPort(w workload, service string, want intent.ServicePort, 
 		e.add(response.LevelWarning, checkPortName, w.path, fix,
 			"Port %d of Service %s names no protocol, so Istio guesses it, which stalls protocols in which the server speaks first.", want.Port, service)
 	} else {
-		e.add(response.LevelError, checkPortName, w.path, fix, "Istio takes port %d of Service %s for %s, and the intent says %s.", want.Port, service, got.Protocol, want.Protocol)
+		e.add(response.LevelError, checkPortName, w.path, fix+" If it does speak "+string(got.Protocol)+", set that protocol in the intent.", "Istio takes port %d of Service %s for %s, and the intent says %s.", want.Port, service, got.Protocol, want.Protocol)
 	}
 }

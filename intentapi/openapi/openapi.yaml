@@ -1112,6 +1112,10 @@ components:
                   clusters: { $ref: '#/components/schemas/Clusters', description: 'The clusters that run the app. Each named cluster must exist.' }
                   selector: { $ref: '#/components/schemas/Selector', description: 'The app also runs on each cluster that has all of these labels, including clusters that are added later.' }
             serviceAccounts: { $ref: '#/components/schemas/StringMap', description: 'The Kubernetes service account of each app, by the app''s name. Policies and callers recognize the app''s pods by it.' }
+            appLabels:
+              type: object
+              description: 'The labels of each app''s pods, by the app''s name. They apply to services and clients without an appLabel.'
+              additionalProperties: { $ref: '#/components/schemas/StringMap' }
             dataPlane: { type: string, enum: [sidecar, ambient, mixed], description: 'That of the apps in the namespace. The default is that of each cluster.' }
             appContexts:
               type: array
@@ -1171,7 +1175,7 @@ components:
         spec: { $ref: '#/components/schemas/InboundSpec' }
     InboundSpec:
       type: object
-      required: [app, appLabel, serviceName, port, protocol]
+      required: [app, serviceName, port, protocol]
       additionalProperties: false
       description: |
         Accepted aliases: `application` and `appName` for `app`, `servicename` for `serviceName`, `externalname` for
@@ -1188,7 +1192,7 @@ components:
         {serviceName}.{namespace}. The global name has no effect.
 
         The NetworkPolicy allows calls of declared clients. Clients on the same cluster are identified by namespace
-        and `appLabel`, and all clients by their `cidrs`: the addresses that the service's pods see. Without clients
+        and labels, and all clients by their `cidrs`: the addresses that the service's pods see. Without clients
         nobody may call, even if there are access points. `authorization: open` allows every pod of the cluster, and
         the `cidrs` of clients. A NetworkPolicy can only limit ports. So an access point for some methods or paths
         allows the whole ports that it names, or no port if it names none, and a DENY closes whole ports.
@@ -1205,7 +1209,7 @@ components:
         them contradict each other, the write is refused with 409, which names the other intent and the field.
       properties:
         app: { $ref: '#/components/schemas/Name', description: 'The app that runs the service. Its placement in the group decides which clusters serve it.' }
-        appLabel: { type: string, description: The key=value label of the serving pods. }
+        appLabel: { type: string, description: 'The key=value label of the serving pods. It overrides the labels that the group states for the app, and is required if there are none.' }
         serviceName: { type: string, description: The Kubernetes service in the group's namespace. }
         port: { $ref: '#/components/schemas/Port', description: 'The port of the Kubernetes service, which clients call.' }
         protocol: { $ref: '#/components/schemas/Protocol' }
@@ -1479,12 +1483,12 @@ components:
         warnings: { $ref: '#/components/schemas/Warnings' }
         spec:
           type: object
-          required: [app, appLabel]
+          required: [app]
           additionalProperties: false
           description: '`application` and `appName` are accepted for `app`, `servicename` for `serviceName`.'
           properties:
             app: { $ref: '#/components/schemas/Name', description: 'The app that calls. Its placement decides which clusters get a route to the service.' }
-            appLabel: { type: string, description: 'The key=value label of the calling pods. Routing rules and NetworkPolicies recognize the client by it.' }
+            appLabel: { type: string, description: 'The key=value label of the calling pods. It overrides the labels that the group states for the app. Routing rules and NetworkPolicies recognize the client by its labels.' }
             serviceName: { type: string, description: 'The Kubernetes service of the client, as EMCO''s clients send it. It does not identify the caller.' }
             namespaces:
               type: array
@@ -1589,7 +1593,7 @@ components:
       required: [labels]
       additionalProperties: false
       description: >-
-        A version of the service: the pods that have these labels and the service's appLabel. Meshwright does
+        A version of the service: the pods that have these labels and those of the service. Meshwright does
         not know on which clusters such pods run. Calls to a version are distributed and fail over like all calls of
         the service. Behind an east-west gateway, Envoy selects the pods itself, so targetPort is required if the
         Kubernetes service has another port than its pods.
@@ -1776,7 +1780,7 @@ components:
                 The key=value label of the calling pods. It is required with certificates or credentialName, unless
                 the calls go through an egress gateway: Istio gives a secret only to sidecars that a label selects.
                 Other pods in the namespace open TLS without the credentials. With an egress gateway, their calls are
-                refused.
+                refused. The labels that the group states for the app are not used here.
             externalServiceName:
               type: string
               description: A full host name, or with resolution NONE all hosts of a domain, as *.example.com.

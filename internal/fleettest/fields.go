@@ -95,6 +95,9 @@ var groupFields = []optionalField[*intent.GroupSpec]{
 	{"logicalCloud", 60, func(_ *FleetBuilder, s *intent.GroupSpec) { s.LogicalCloud = "cloud" }},
 	{"server's account", 50, func(_ *FleetBuilder, s *intent.GroupSpec) { setAccount(&s.ServiceAccounts, "server", "server-sa") }},
 	{"web's account", 50, func(_ *FleetBuilder, s *intent.GroupSpec) { setAccount(&s.ServiceAccounts, "web", "web-sa") }},
+	{"appLabels", 70, func(_ *FleetBuilder, s *intent.GroupSpec) {
+		s.AppLabels = map[string]map[string]string{"server": {"app.kubernetes.io/name": "server", "release": "a"}, "web": {"app": "web", "release": "a"}}
+	}},
 	{"server by label", 40, func(b *FleetBuilder, s *intent.GroupSpec) { s.Placements[0].Selector = b.selector() }},
 	{"server by EMCO's label", 30, func(_ *FleetBuilder, s *intent.GroupSpec) {
 		s.Placements[0].Clusters = append(s.Placements[0].Clusters, intent.ClusterRef{ClusterProvider: "edge", ClusterLabel: "core"})
@@ -194,6 +197,11 @@ func NewKeyPair(seed byte) *intent.Certificates {
 var serviceFields = []optionalField[*intent.ServiceSpec]{
 	{"protocol", 70, func(b *FleetBuilder, s *intent.ServiceSpec) { s.Protocol = b.protocol() }},
 	{"targetPort", 30, func(_ *FleetBuilder, s *intent.ServiceSpec) { s.TargetPort = 8080 }},
+	{"app's labels", 20, func(b *FleetBuilder, s *intent.ServiceSpec) {
+		if b.in.GroupSpec().AppLabels != nil {
+			s.AppLabel = ""
+		}
+	}},
 	{"ports", 30, func(b *FleetBuilder, s *intent.ServiceSpec) {
 		s.Ports = []intent.ServicePort{{Port: 81, Protocol: b.protocol(), TargetPort: 8081}, {Name: "admin", Port: 82, Protocol: b.protocol()}}
 	}},
@@ -332,6 +340,7 @@ const jwks = `{"keys":[{"kty":"OKP","crv":"Ed25519","kid":"a","x":"11qYAYKxCrfVS
 
 var clientFields = []optionalField[*intent.ClientSpec]{
 	{"app", 60, func(b *FleetBuilder, s *intent.ClientSpec) { s.App = b.one("app", "server", "job", "nowhere") }},
+	{"app's labels", 20, func(_ *FleetBuilder, s *intent.ClientSpec) { s.AppLabel = "" }},
 	{"serviceName", 20, func(_ *FleetBuilder, s *intent.ClientSpec) { s.ServiceName = "web" }},
 	{"namespaces", 60, func(b *FleetBuilder, s *intent.ClientSpec) {
 		s.Namespaces = b.some("namespaces", "ns0", "ns1", "gateways")

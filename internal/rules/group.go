@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"maps"
 	"reflect"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -26,4 +27,9 @@ func (tx *txn) checkGroup(c state.Change, spec *intent.GroupSpec) error {
 // namespace, placements and sidecar scope.
 func samePlacement(a, b *intent.GroupSpec) bool {
 	return a.Namespace == b.Namespace && a.SidecarScope == b.SidecarScope && reflect.DeepEqual(a.Placements, b.Placements)
+}
+
+// affectsIntents reports whether the intents of a group must be validated again after a change of the group.
+func affectsIntents(was, is *intent.GroupSpec) bool {
+	return !samePlacement(was, is) || was.IsLeftToEMCO() != is.IsLeftToEMCO() || !maps.EqualFunc(was.AppLabels, is.AppLabels, maps.Equal)
 }

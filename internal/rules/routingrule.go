@@ -2,7 +2,6 @@ package rules
 
 import (
 	"encoding/json"
-	"reflect"
 	"slices"
 	"strings"
 
@@ -68,12 +67,8 @@ func (tx *txn) checkRuleProtocol(o *intent.Object) error {
 	if service.ServiceMesh == "none" {
 		at.Add("the service has no mesh (serviceMesh none), and it takes a proxy to route its calls")
 	} else if !service.IsHTTP() {
-		spec := reflect.ValueOf(o.Spec).Elem()
-		for i := range spec.NumField() {
-			field, _, _ := strings.Cut(spec.Type().Field(i).Tag.Get("json"), ",")
-			if field != "priority" && field != "split" && !spec.Field(i).IsZero() {
-				at.In(field).Add("has no effect on a service without an HTTP port, such as this one: it takes split only")
-			}
+		for _, name := range o.RoutingRuleSpec().HTTPFields() {
+			at.In(name).Add("has no effect on a service without an HTTP port, such as this one: it takes split only")
 		}
 	}
 	return intent.ErrorOf(intent.Invalid, &v, "the route does not suit its service")

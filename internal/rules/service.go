@@ -25,7 +25,7 @@ func defaultAuthorization(o *intent.Object) {
 func (tx *txn) checkAgreement(in *intent.Object, v *field.Violations) {
 	for _, other := range tx.next.IntentsOfService(in) {
 		if other.Path != in.Path {
-			intent.CheckAgreement(in, other, document.Mention(other.Path), tx.next.Host, v)
+			intent.CheckAgreement(in, other, document.Mention(other.Path), tx.next.Host, tx.next.PodLabels, v)
 		}
 	}
 }
@@ -33,6 +33,9 @@ func (tx *txn) checkAgreement(in *intent.Object, v *field.Violations) {
 // checkService requires that the service intent's global host belongs to its service alone, that
 // no other service intent of the service contradicts it, and that it has no new [Conflict].
 func (tx *txn) checkService(in *intent.Object) error {
+	if err := tx.checkPodLabels(in); err != nil {
+		return err
+	}
 	if err := tx.checkServiceSize(in); err != nil {
 		return err
 	}
@@ -79,6 +82,18 @@ func (tx *txn) checkService(in *intent.Object) error {
 		return err
 	}
 	return tx.checkRoutingRules(in)
+}
+
+// checkPodLabels requires labels for the pods of a service, because its policies select the pods by them.
+func (tx *txn) checkPodLabels(service *intent.Object) error {
+	if tx.next.PodLabels(service) != "" {
+		return nil
+	}
+	var v field.Violations
+	app := service.ServiceSpec().App
+	v.In("spec").Add("app %s has no labels: copy the selector of its Kubernetes Service to %s as apps: {%s: {labels: {KEY: VALUE}}}, or set appLabel",
+		app, document.Mention(service.Path.Group()), app)
+	return intent.ErrorOf(intent.Invalid, &v, "the service selects no pods")
 }
 
 // mayShareHost reports whether two services may have the same global name.

@@ -90,7 +90,7 @@ func (tx *txn) validateChange(c state.Change, services, resources affectedObject
 	case *intent.ClusterSpec:
 		return tx.checkAuthorities(c.New, spec)
 	case *intent.GroupSpec:
-		if c.Old == nil || !samePlacement(c.Old.GroupSpec(), spec) || c.Old.GroupSpec().IsLeftToEMCO() != spec.IsLeftToEMCO() {
+		if c.Old == nil || affectsIntents(c.Old.GroupSpec(), spec) {
 			tx.addAffected(c.New, c.Path, services, resources)
 		}
 		return tx.checkGroup(c, spec)

@@ -18,12 +18,12 @@ import (
 // PodsOf returns the pods of a service.
 func (s *State) PodsOf(service *intent.Object) intent.AppPods {
 	spec := service.ServiceSpec()
-	return intent.AppPods{Group: service.Path.Group(), App: spec.App, Namespace: s.Namespace(service.Path), AppLabel: spec.AppLabel}
+	return intent.AppPods{Group: service.Path.Group(), App: spec.App, Namespace: s.Namespace(service.Path), AppLabel: s.PodLabels(service)}
 }
 
 // ServicesOfPods returns the services of an app that select some pods, in path order.
 func (s *State) ServicesOfPods(pods intent.AppPods) (out []*intent.Object) {
-	for o := range s.ServicesSelecting(pods.Namespace, pods.AppLabel) {
+	for o := range s.objectsAt(s.Lookup(ByPodSelector, pods.Namespace+"/"+pods.AppLabel)) {
 		if o.Path.Group() == pods.Group && o.ServiceSpec().App == pods.App {
 			out = append(out, o)
 		}

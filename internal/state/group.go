@@ -1,6 +1,7 @@
 package state
 
 import (
+	"cmp"
 	"iter"
 	"slices"
 
@@ -12,6 +13,26 @@ import (
 func (s *State) Namespace(p intent.Path) string {
 	if g := s.Get(p.Group()); g != nil {
 		return g.GroupSpec().Namespace
+	}
+	return ""
+}
+
+// PodLabels returns the labels of the pods of a service or a client, in the form of [intent.FormatLabels]:
+// its appLabel, or else the labels of its app. Only a client can be stored without labels.
+func (s *State) PodLabels(o *intent.Object) string {
+	switch spec := o.Spec.(type) {
+	case *intent.ServiceSpec:
+		return cmp.Or(spec.AppLabel, s.AppLabels(o.Path.Group(), spec.App))
+	case *intent.ClientSpec:
+		return cmp.Or(spec.AppLabel, s.AppLabels(intent.ClientGroup(o), spec.App))
+	}
+	return ""
+}
+
+// AppLabels returns the labels that a group states for an app, in the form of [intent.FormatLabels], or "".
+func (s *State) AppLabels(group intent.Path, app string) string {
+	if g := s.Get(group); g != nil {
+		return intent.FormatLabels(g.GroupSpec().AppLabels[app])
 	}
 	return ""
 }

@@ -2,6 +2,7 @@ package state
 
 import (
 	"iter"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -20,7 +21,8 @@ const (
 	ByHost                   Index = "host"         // global host → service
 	ByGatewayHost            Index = "gatewayhost"  // see GatewayHost → service
 	ByService                Index = "service"      // namespace/service → service intent
-	ByPodLabel               Index = "pods"         // namespace/appLabel → service
+	ByPodSelector            Index = "pods"         // namespace/all pod labels → service
+	ByPodLabel               Index = "podlabel"     // namespace/each pod label → service
 	ByVIP                    Index = "vip"          // address → host, or the rollout that has reserved it
 	ByIstioResource          Index = "resource"     // group/Kind/namespace/name → Istio resource
 	ByExternalService        Index = "outbound"     // namespace/host → external service
@@ -112,7 +114,7 @@ func (s *State) has(c Index, value string) bool {
 }
 
 // keysOf returns the index keys of an object. Those of services, external services and
-// Istio resources also depend on their group's namespace.
+// Istio resources also depend on their group: see [changesIndexKeys].
 func (s *State) keysOf(o *intent.Object) []string {
 	var keys []string
 	add := func(c Index, value string) { keys = append(keys, indexKey(c, value, o.Path)) }
@@ -184,7 +186,10 @@ func (s *State) addServiceKeys(o *intent.Object, spec *intent.ServiceSpec, add f
 	add(ByGatewayHost, s.GatewayHost(o))
 	add(ByInstanceHost, hostOfInstance(s.Host(o)))
 	add(ByService, s.Namespace(o.Path)+"/"+spec.ServiceName)
-	add(ByPodLabel, s.Namespace(o.Path)+"/"+spec.AppLabel)
+	add(ByPodSelector, s.Namespace(o.Path)+"/"+s.PodLabels(o))
+	for _, label := range intent.LabelPairs(s.PodLabels(o)) {
+		add(ByPodLabel, s.Namespace(o.Path)+"/"+label)
+	}
 	if key := spec.Scope.Label(); key != "" {
 		add(ByScopeLabel, key)
 	}
@@ -256,6 +261,15 @@ func addClusterKeys(o *intent.Object, add func(Index, string)) {
 			}
 		}
 	}
+}
+
+// changesIndexKeys reports whether replacing a group changes the index keys of its intents. Either version may be nil.
+func changesIndexKeys(old, next *intent.Object) bool {
+	if old == nil || next == nil {
+		return true
+	}
+	was, is := old.GroupSpec(), next.GroupSpec()
+	return was.Namespace != is.Namespace || !maps.EqualFunc(was.AppLabels, is.AppLabels, maps.Equal)
 }
 
 // namespacedObjects returns the objects of a group whose index keys contain its

@@ -17,7 +17,7 @@ func (f *conflictFinder) findOtherIssuerKeys() {
 	if len(spec.JWT) == 0 {
 		return
 	}
-	for other := range f.state.ServicesWithSamePods(f.own) {
+	for other := range f.state.ServicesWithCommonPods(f.own) {
 		f.compare(JWTPart, other, func(v *field.Violations, cluster string) {
 			for i, j := range spec.JWT {
 				differs := func(t intent.JWTRule) bool { return t.Issuer == j.Issuer && !acceptsSameTokens(&t, &j) }

@@ -43,15 +43,43 @@ func (s *State) ServicesWithSameName(service *intent.Object) iter.Seq[*intent.Ob
 	return s.otherServices(service, ByService, service.ServiceSpec().ServiceName)
 }
 
-// ServicesSelecting yields the services in a namespace that have an appLabel.
-func (s *State) ServicesSelecting(namespace, appLabel string) iter.Seq[*intent.Object] {
-	return s.objectsAt(s.Lookup(ByPodLabel, namespace+"/"+appLabel))
+// ServicesWithLabel yields the services in a namespace whose pod labels include a key=value pair.
+func (s *State) ServicesWithLabel(namespace, pair string) iter.Seq[*intent.Object] {
+	return s.objectsAt(s.Lookup(ByPodLabel, namespace+"/"+pair))
 }
 
-// ServicesWithSamePods yields the other services that select the same pods, by
-// namespace and label, in path order.
+// ServicesSelecting yields the services in a namespace whose policies apply to every pod with the given labels,
+// in path order.
+func (s *State) ServicesSelecting(namespace, labels string) iter.Seq[*intent.Object] {
+	return s.servicesSharingLabel(namespace, labels, func(o *intent.Object) bool { return intent.ContainsLabels(labels, s.PodLabels(o)) })
+}
+
+// ServicesWithCommonPods yields the other services in a service's namespace that select the same pods, a subset
+// or a superset of them, in path order.
+func (s *State) ServicesWithCommonPods(service *intent.Object) iter.Seq[*intent.Object] {
+	labels := s.PodLabels(service)
+	return s.servicesSharingLabel(s.Namespace(service.Path), labels, func(o *intent.Object) bool {
+		return o.Path != service.Path && intent.AreNestedLabels(labels, s.PodLabels(o))
+	})
+}
+
+// servicesSharingLabel yields the matching services in a namespace that have any of the labels, in path order.
+func (s *State) servicesSharingLabel(namespace, labels string, matches func(*intent.Object) bool) iter.Seq[*intent.Object] {
+	var found []*intent.Object
+	for _, pair := range intent.LabelPairs(labels) {
+		for o := range s.ServicesWithLabel(namespace, pair) {
+			if matches(o) {
+				found = append(found, o)
+			}
+		}
+	}
+	slices.SortFunc(found, func(a, b *intent.Object) int { return cmp.Compare(a.Path, b.Path) })
+	return slices.Values(slices.Compact(found))
+}
+
+// ServicesWithSamePods yields the other services with the same namespace and pod labels, in path order.
 func (s *State) ServicesWithSamePods(service *intent.Object) iter.Seq[*intent.Object] {
-	return s.otherServices(service, ByPodLabel, service.ServiceSpec().AppLabel)
+	return s.otherServices(service, ByPodSelector, s.PodLabels(service))
 }
 
 // otherServices yields the other services that share an indexed value in a

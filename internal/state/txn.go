@@ -73,8 +73,8 @@ func (tx *Txn) Delete(p intent.Path) {
 // replace stores an object, or deletes it if o is nil, and updates the indexes.
 func (tx *Txn) replace(p intent.Path, o *intent.Object) {
 	kind, old := p.Kind(), tx.next.Get(p)
-	var moved []*intent.Object // their index keys contain the group's namespace
-	if kind == intent.KindGroup && (o == nil || o.GroupSpec().Namespace != tx.next.Namespace(p)) {
+	var moved []*intent.Object // their index keys depend on the group
+	if kind == intent.KindGroup && changesIndexKeys(old, o) {
 		moved = tx.next.namespacedObjects(p)
 	}
 	was := tx.next.keysOfAll(append(moved, old))

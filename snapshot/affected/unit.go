@@ -216,6 +216,7 @@ func (f *finder) addEditedGroup(old, next *state.State, group intent.Path) {
 type appSettings struct {
 	placement intent.Placement
 	account   string
+	labels    map[string]string
 }
 
 // splitByApp separates the group-wide fields from the settings of each app.
@@ -224,10 +225,13 @@ func splitByApp(spec intent.GroupSpec) (shared intent.GroupSpec, apps map[string
 	for app, account := range spec.ServiceAccounts {
 		apps[app] = appSettings{account: account}
 	}
-	for _, p := range spec.Placements {
-		apps[p.App] = appSettings{p, spec.ServiceAccounts[p.App]}
+	for app, labels := range spec.AppLabels {
+		apps[app] = appSettings{account: spec.ServiceAccounts[app], labels: labels}
 	}
-	spec.Placements, spec.ServiceAccounts = nil, nil
+	for _, p := range spec.Placements {
+		apps[p.App] = appSettings{p, spec.ServiceAccounts[p.App], spec.AppLabels[p.App]}
+	}
+	spec.Placements, spec.ServiceAccounts, spec.AppLabels = nil, nil, nil
 	return spec, apps
 }
 
@@ -262,7 +266,7 @@ func (f *finder) addRelatedUnits(states ...*state.State) {
 			for other := range st.ServicesWithSameName(o) {
 				f.units[other.Path] = true
 			}
-			for other := range st.ServicesWithSamePods(o) {
+			for other := range st.ServicesWithCommonPods(o) {
 				f.units[other.Path] = true
 			}
 		case intent.KindExternalService:

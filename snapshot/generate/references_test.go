@@ -112,12 +112,11 @@ func (f *generatedFleet) checkSelector(cluster *intent.Object, r *resource.Confi
 		var label string
 		switch spec := f.state.Get(origin).Spec.(type) {
 		case *intent.ServiceSpec:
-			label = spec.AppLabel
+			label = f.state.PodLabels(f.state.Get(origin))
 		case *intent.ExternalServiceSpec:
 			label = spec.AppLabel
 		}
-		key, value := intent.SplitLabel(label)
-		if key != "" && maps.Equal(labels, map[string]string{key: value}) && r.Namespace == f.state.Namespace(origin) {
+		if label != "" && intent.FormatLabels(labels) == label && r.Namespace == f.state.Namespace(origin) {
 			return
 		}
 	}

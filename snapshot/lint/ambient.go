@@ -1,7 +1,6 @@
 package lint
 
 import (
-	"cmp"
 	"slices"
 
 	security "istio.io/api/security/v1beta1"
@@ -77,14 +76,14 @@ func enforcementWarnings(st *state.State, service *intent.Object) clusterWarner 
 			out = append(out, "nobody checks the tokens of calls that reach an ambient pod without the waypoint: set authorization to clients, or end the migration soon")
 		}
 		for other := range st.List(intent.KindService, group) {
-			if maySharePods(spec, other.ServiceSpec()) && plan.WaypointOf(st, other, cluster) != "" {
+			if maySharePods(st, service, other) && plan.WaypointOf(st, other, cluster) != "" {
 				out = append(out, "pods that also have the label of service "+other.Path.Name()+" can be called by either service, and the waypoint applies only the policies of the one that is called: give both the same appLabel if there are such pods")
 			}
 		}
 		t := resource.Types[resource.AuthorizationPolicy]
 		for _, namespace := range []string{st.Namespace(group), plan.RootNamespace(cluster.ClusterSpec())} {
 			for o := range st.ResourcesIn(t.Group, t.Kind, namespace) {
-				if r, violation := generate.Decode(plan.IstioResource(st, o)); violation == nil && o.IstioResourceSpec().Clusters.Includes(cluster) && appliesToPodsOf(r, spec) {
+				if r, violation := generate.Decode(plan.IstioResource(st, o)); violation == nil && o.IstioResourceSpec().Clusters.Includes(cluster) && appliesToPods(r, st.PodLabels(service)) {
 					out = append(out, "an AuthorizationPolicy among the Istio resources of namespace "+namespace+" "+seesWaypoint)
 				}
 			}
@@ -96,19 +95,15 @@ func enforcementWarnings(st *state.State, service *intent.Object) clusterWarner 
 const seesWaypoint = "sees the waypoint instead of the caller, and so may let in or refuse everybody: declare clients instead, or use targetRefs"
 
 // maySharePods reports whether two services with different labels may lead to the same port of a pod.
-func maySharePods(a, b *intent.ServiceSpec) bool {
-	keyA, _ := intent.SplitLabel(a.AppLabel)
-	keyB, _ := intent.SplitLabel(b.AppLabel)
-	return keyA != keyB && slices.ContainsFunc(a.AllPorts(), func(x intent.ServicePort) bool {
-		return slices.ContainsFunc(b.AllPorts(), func(y intent.ServicePort) bool { return x.PodPort() == y.PodPort() })
-	})
+func maySharePods(st *state.State, a, b *intent.Object) bool {
+	ours, theirs := st.PodLabels(a), st.PodLabels(b)
+	return ours != theirs && intent.AreCompatibleLabels(plan.Labels(ours), plan.Labels(theirs)) && intent.HaveCommonPort(a, b)
 }
 
-// appliesToPodsOf reports whether an object is an AuthorizationPolicy with rules that may select the pods of a service.
-func appliesToPodsOf(r *resource.Config, service *intent.ServiceSpec) bool {
+// appliesToPods reports whether an object is an AuthorizationPolicy with rules that may select pods with the labels.
+func appliesToPods(r *resource.Config, labels string) bool {
 	policy, _ := r.Spec.(*security.AuthorizationPolicy)
-	key, value := intent.SplitLabel(service.AppLabel)
-	return len(policy.GetRules()) > 0 && len(policy.TargetRefs) == 0 && cmp.Or(policy.Selector.GetMatchLabels()[key], value) == value
+	return len(policy.GetRules()) > 0 && len(policy.TargetRefs) == 0 && intent.AreCompatibleLabels(policy.Selector.GetMatchLabels(), plan.Labels(labels))
 }
 
 // ownPolicyWarnings warns of a policy among the Istio resources that does not fit the waypoints of the services.
@@ -130,7 +125,7 @@ func ownPolicyWarnings(st *state.State, unit *intent.Object) clusterWarner {
 				continue
 			}
 			switch hasWaypoint := plan.WaypointOf(st, st.Get(path), cluster) != ""; {
-			case hasWaypoint && appliesToPodsOf(r, spec):
+			case hasWaypoint && appliesToPods(r, st.PodLabels(st.Get(path))):
 				out = append(out, "at the pods of a service with a waypoint it "+seesWaypoint)
 			case !targets(spec.ServiceName):
 			case !hasWaypoint:

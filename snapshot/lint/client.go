@@ -3,6 +3,7 @@ package lint
 import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -29,6 +30,22 @@ func clientIdentityWarnings(st *state.State, service *intent.Object) []plan.Prob
 		c := plan.NewClient(st, o)
 		if c.ServiceAccount == "" && len(c.Spec.Namespaces) == 0 && len(c.Spec.CIDRs) == 0 && len(c.Namespaces) > 0 {
 			out = append(out, plan.NewProblem(c.Path, "it is recognized only by namespace %s, so every workload there may make the same calls: give it a serviceAccount", c.Namespaces[0]))
+		}
+	}
+	return out
+}
+
+// clientLabelWarnings warns about routes that name a client whose pod labels are unknown.
+func clientLabelWarnings(st *state.State, service *intent.Object) (out []plan.Problem) {
+	for rule := range st.RoutingRules(service.Path) {
+		var names []string
+		for _, match := range rule.RoutingRuleSpec().Match {
+			names = append(names, match.Clients...)
+		}
+		for _, name := range sorted.Unique(names) {
+			if client := st.Get(service.Path + "/clients/" + intent.Path(name)); client != nil && st.PodLabels(client) == "" {
+				out = append(out, plan.NewProblem(rule.Path, "it does not apply to client %s, whose pod labels are unknown: set apps.%s.labels in the client's group", name, client.ClientSpec().App))
+			}
 		}
 	}
 	return out

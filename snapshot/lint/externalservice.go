@@ -21,7 +21,7 @@ func egressCallerWarnings(st *state.State, unit *intent.Object) []plan.Problem {
 	if !spec.EgressGateway || spec.AppLabel != "" || group.ServiceAccounts[spec.App] != "" || spec.HasClientCertificate() {
 		return nil
 	}
-	return []plan.Problem{plan.NewProblem(unit.Path, "every pod of namespace %s may call %s through the egress gateway: add app %s to the serviceAccounts of its group, or set appLabel", group.Namespace, spec.ExternalServiceName, spec.App)}
+	return []plan.Problem{plan.NewProblem(unit.Path, "every pod of namespace %s may call %s through the egress gateway: set apps.%s.serviceAccount in its group, or set appLabel", group.Namespace, spec.ExternalServiceName, spec.App)}
 }
 
 // ambientNeighborWarnings warns of an external service that changes the calls of other apps, too.

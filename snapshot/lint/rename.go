@@ -38,7 +38,7 @@ func replacementsOf(old, next *state.State, was *intent.Object) []*intent.Object
 	if is := next.Get(was.Path); is != nil && next.Host(is) == old.Host(was) {
 		return []*intent.Object{is}
 	}
-	services := slices.Collect(next.ServicesSelecting(old.Namespace(was.Path), was.ServiceSpec().AppLabel))
+	services := slices.Collect(next.ServicesSelecting(old.Namespace(was.Path), old.PodLabels(was)))
 	services = slices.DeleteFunc(services, func(o *intent.Object) bool { return old.Get(o.Path) != nil && next.Host(o) != old.Host(was) })
 	if successor := next.Successor(old, was); successor != nil {
 		return append([]*intent.Object{successor}, services...)

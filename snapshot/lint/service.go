@@ -49,6 +49,17 @@ func overlappingSelectorWarnings(st *state.State, service *intent.Object) []plan
 	return out
 }
 
+// nestedSelectorWarnings warns about a service whose pods are also selected by a service with fewer labels.
+func nestedSelectorWarnings(st *state.State, service *intent.Object) (out []plan.Problem) {
+	labels := st.PodLabels(service)
+	for other := range st.ServicesSelecting(st.Namespace(service.Path), labels) {
+		if st.PodLabels(other) != labels && runTogether(st, service, other) {
+			out = append(out, plan.NewProblem(service.Path, "the labels of %s also select the pods of this service, so its clients, denials and TLS mode apply to them too: use the same labels for both, or add a label that tells the pods apart", other.Path))
+		}
+	}
+	return out
+}
+
 // runTogether reports whether the services of two service intents have a cluster in common.
 func runTogether(st *state.State, a, b *intent.Object) bool {
 	return state.HaveCommonCluster(st.ServerClusters(a), st.ServerClusters(b))

@@ -244,7 +244,14 @@ func (r *CallerRoutes) NetworkPorts(path intent.Path) []intent.ServicePort {
 		return nil
 	}
 	n := newNetworkClient(p, c, nil)
-	return slices.DeleteFunc(slices.Clone(n.allowed), func(port intent.ServicePort) bool { return slices.Contains(n.denied, port) })
+	if len(n.unlabeledIn) > 0 && len(n.peers) == 0 {
+		return nil
+	}
+	own := p.state.Get(path.Service()).ServiceSpec().AllPorts() // the plan has the ports of all intents of the service
+	return slices.DeleteFunc(slices.Clone(n.allowed), func(port intent.ServicePort) bool {
+		isOwn := slices.ContainsFunc(own, func(o intent.ServicePort) bool { return o.PodPort() == port.PodPort() })
+		return !isOwn || slices.Contains(n.denied, port)
+	})
 }
 
 // NetworkClientsSelecting returns the clients whose rules in the NetworkPolicy select a caller's pods.
@@ -253,12 +260,13 @@ func (r *CallerRoutes) NetworkClientsSelecting(caller Caller) (clients []intent.
 	if !r.plan.IsLocal {
 		return nil
 	}
-	labels := caller.Labels
+	labels := intent.FormatLabels(caller.Labels)
 	if own := r.plan.client(caller.Client); own != nil {
-		labels = Labels(own.Spec.AppLabel)
+		labels = own.PodLabels
 	}
 	for _, c := range r.plan.clients {
-		if c.runsHere && slices.Contains(c.Namespaces, caller.Namespace) && maps.Equal(labels, Labels(c.Spec.AppLabel)) {
+		selectsCaller := c.PodLabels != "" && intent.ContainsLabels(labels, c.PodLabels)
+		if c.runsHere && slices.Contains(c.Namespaces, caller.Namespace) && selectsCaller {
 			clients = append(clients, c.Path)
 		}
 	}

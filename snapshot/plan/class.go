@@ -297,7 +297,7 @@ func calledWith(st *state.State, svc *intent.Object, add func(*intent.Object) bo
 
 // servedWith relates the services that share pods or a server of the ingress gateways.
 func servedWith(st *state.State, svc *intent.Object, add func(*intent.Object) bool) {
-	st.ServicesWithSamePods(svc)(add)
+	st.ServicesWithCommonPods(svc)(add)
 	if host := st.ExternalHost(svc); host != "" {
 		st.ServicesWithExternalHost(host)(add)
 		st.ServicesWithCertificateOf(svc)(add)

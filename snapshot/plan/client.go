@@ -14,6 +14,7 @@ type Client struct {
 	Spec           *intent.ClientSpec
 	Namespaces     []string      // from which it calls
 	ServiceAccount string        // if known
+	PodLabels      string        // if known; see [state.State.PodLabels]
 	AccessPoints   []AccessPoint // in path order
 
 	runsHere bool // its app runs on the cluster that is being planned
@@ -27,7 +28,7 @@ type AccessPoint struct {
 
 // NewClient reads a client and its access points.
 func NewClient(st *state.State, o *intent.Object) Client {
-	c := Client{Path: o.Path, Spec: o.ClientSpec()}
+	c := Client{Path: o.Path, Spec: o.ClientSpec(), PodLabels: st.PodLabels(o)}
 	c.Namespaces = st.ClientNamespaces(o)
 	c.ServiceAccount = c.Spec.ServiceAccount
 	if c.ServiceAccount == "" {

@@ -99,11 +99,16 @@ func drainingRouteOn(st *state.State, svc, cluster *intent.Object) *intent.Objec
 func canRetainServer(st *state.State, pods intent.AppPods, cluster *intent.Object) bool {
 	record, services := cluster.ClusterSpec(), st.ServicesOfPods(pods)
 	gateway := record.Gateway(intent.EastWest)
-	if gateway == nil || pods.Namespace == RootNamespace(record) || len(services) < len(slices.Collect(st.ServicesSelecting(pods.Namespace, pods.AppLabel))) {
+	if gateway == nil || pods.Namespace == RootNamespace(record) {
 		return false
 	}
 	hasScope := false
 	for _, svc := range services {
+		for other := range st.ServicesWithCommonPods(svc) {
+			if st.PodsOf(other) != pods {
+				return false
+			}
+		}
 		spec := svc.ServiceSpec()
 		if !spec.HasSidecar() || ServedPlane(st, svc, cluster).HasZtunnel() || namesake(st, svc, cluster) != "" ||
 			st.Host(svc) == spec.ServiceName+"."+pods.Namespace+".svc."+record.ClusterDomain {

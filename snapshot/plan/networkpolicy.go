@@ -3,7 +3,6 @@ package plan
 import (
 	"fmt"
 	"net/netip"
-	"reflect"
 	"slices"
 	"strings"
 
@@ -109,6 +108,10 @@ type networkClient struct {
 	peers   []Peer
 	allowed []intent.ServicePort
 	denied  []intent.ServicePort
+
+	// unlabeledIn lists the namespaces in which the client runs with unknown labels. No pod there is admitted
+	// as the client, and its denied ports apply to every pod.
+	unlabeledIn []string
 }
 
 func newNetworkClient(p *service, c *Client, out *report) networkClient {
@@ -129,9 +132,14 @@ func newNetworkClient(p *service, c *Client, out *report) networkClient {
 	for _, ap := range deny {
 		n.denied = append(n.denied, deniedPorts(p, ap, out)...)
 	}
-	if c.runsHere && p.spec.Authorization != intent.AuthorizeOpen {
+	switch {
+	case !c.runsHere || p.spec.Authorization == intent.AuthorizeOpen:
+	case c.PodLabels == "":
+		n.unlabeledIn = c.Namespaces
+		out.problem(c.Path, "the NetworkPolicy does not admit its pods, because their labels are unknown: set apps.%s.labels in its group", c.Spec.App)
+	default:
 		for _, ns := range c.Namespaces {
-			n.peers = append(n.peers, Peer{Namespace: ns, Labels: Labels(c.Spec.AppLabel)})
+			n.peers = append(n.peers, Peer{Namespace: ns, Labels: Labels(c.PodLabels)})
 		}
 	}
 	for _, cidr := range sorted.Unique(c.Spec.CIDRs) {
@@ -207,7 +215,7 @@ func networkRules(caller networkClient, limited []networkClient) []NetworkRule {
 	for _, peer := range caller.peers {
 		var denied []intent.ServicePort
 		for _, other := range limited {
-			if slices.ContainsFunc(other.peers, func(o Peer) bool { return peersOverlap(peer, o) }) {
+			if slices.Contains(other.unlabeledIn, peer.Namespace) || slices.ContainsFunc(other.peers, func(o Peer) bool { return peersOverlap(peer, o) }) {
 				denied = append(denied, other.denied...)
 			}
 		}
@@ -227,7 +235,7 @@ func networkRules(caller networkClient, limited []networkClient) []NetworkRule {
 // peersOverlap reports whether two peers may match the same caller.
 func peersOverlap(a, b Peer) bool {
 	if a.CIDR == "" || b.CIDR == "" {
-		return reflect.DeepEqual(a, b)
+		return a.CIDR == b.CIDR && a.Namespace == b.Namespace && intent.AreNestedLabels(intent.FormatLabels(a.Labels), intent.FormatLabels(b.Labels))
 	}
 	one, err := netip.ParsePrefix(a.CIDR)
 	other, err2 := netip.ParsePrefix(b.CIDR)

@@ -141,7 +141,7 @@ func (o *Outbound) gatewayRejection() string {
 	if o.account != "" || o.Spec.AppLabel != "" || !o.Spec.HasClientCertificate() {
 		return ""
 	}
-	return "the egress gateway refuses its calls, because nothing says which pods may use the client certificate: set appLabel, or add app " + o.Spec.App + " to the serviceAccounts of its group"
+	return "the egress gateway refuses its calls, because nothing says which pods may use the client certificate: set appLabel, or apps." + o.Spec.App + ".serviceAccount in its group"
 }
 
 // CredentialRejection returns why the app of an external service can't use its credentials, or "".

@@ -24,7 +24,7 @@ type Pods struct {
 }
 
 func newPods(p *service) Pods {
-	pods := Pods{Namespace: p.Namespace, Labels: Labels(p.spec.AppLabel), Ports: TargetPorts(p.Ports)}
+	pods := Pods{Namespace: p.Namespace, Labels: Labels(p.state.PodLabels(p.intent)), Ports: TargetPorts(p.Ports)}
 	for _, other := range p.overlapping {
 		pods.ForeignPorts = append(pods.ForeignPorts, TargetPorts(other.ServiceSpec().AllPorts())...)
 	}
@@ -32,10 +32,15 @@ func newPods(p *service) Pods {
 	return pods
 }
 
-// Labels returns the selector for an appLabel.
-func Labels(appLabel string) map[string]string {
-	key, value := intent.SplitLabel(appLabel)
-	return map[string]string{key: value}
+// Labels returns the selector for labels in the form of [intent.FormatLabels]. The selector is never empty,
+// which would select every pod: for "" it contains the empty key, which no pod has.
+func Labels(labels string) map[string]string {
+	selector := map[string]string{}
+	for pair := range strings.SplitSeq(labels, ",") {
+		key, value := intent.SplitLabel(pair)
+		selector[key] = value
+	}
+	return selector
 }
 
 // without returns the ports that are not among others.

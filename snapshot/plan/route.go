@@ -224,11 +224,14 @@ func sourceMatches(p *service, caller callerLocation, r RoutingRule, block routi
 		if caller.isOutsideMesh || !r.namesClient(block, &c) || !c.runsHere {
 			continue
 		}
+		if c.PodLabels == "" { // a match without labels would apply to every caller
+			continue
+		}
 		for _, ns := range c.Namespaces {
 			if caller.namespace != "" && caller.namespace != ns {
 				continue
 			}
-			m := RouteMatch{SourceLabels: Labels(c.Spec.AppLabel)}
+			m := RouteMatch{SourceLabels: Labels(c.PodLabels)}
 			if caller.isShared {
 				m.SourceNamespace = ns
 			}

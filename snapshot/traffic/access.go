@@ -82,7 +82,7 @@ func (c *serviceCalls) verdictAt(r *plan.CallerRoutes, cluster intent.Path, port
 // podsOf returns the pods of a service on a cluster.
 func (s *graphBuilder) podsOf(service *intent.Object, cluster intent.Path) pods {
 	return pods{
-		cluster: cluster, namespace: s.state.Namespace(service.Path), labels: plan.Labels(service.ServiceSpec().AppLabel),
+		cluster: cluster, namespace: s.state.Namespace(service.Path), labels: plan.Labels(s.state.PodLabels(service)),
 		isTarget: plan.WaypointOf(s.state, service, s.state.Get(cluster)) != "",
 	}
 }
@@ -91,23 +91,20 @@ func (s *graphBuilder) podsOf(service *intent.Object, cluster intent.Path) pods 
 var policyTypes = []resource.TypeID{resource.PeerAuthentication, resource.RequestAuthentication, resource.AuthorizationPolicy}
 
 type podsKey struct {
-	cluster             intent.Path
-	namespace, appLabel string
+	cluster           intent.Path
+	namespace, labels string
 }
 
-// policiesOf returns the policies of a service's pods: those that all service intents with the same pods
+// policiesOf returns the policies of a service's pods: those that all service intents that select the pods
 // generate for sidecars, and the raw ones.
 func (s *graphBuilder) policiesOf(p pods) []object {
-	key, record := podsKey{cluster: p.cluster, namespace: p.namespace}, s.state.Get(p.cluster)
-	for name, value := range p.labels { // there is one
-		key.appLabel = name + "=" + value
-	}
+	key, record := podsKey{cluster: p.cluster, namespace: p.namespace, labels: intent.FormatLabels(p.labels)}, s.state.Get(p.cluster)
 	if known, ok := s.policies[key]; ok {
 		return known
 	}
 	var out []object
 	isAmbient := false
-	for service := range s.state.ServicesSelecting(p.namespace, key.appLabel) {
+	for service := range s.state.ServicesSelecting(p.namespace, key.labels) {
 		if !s.state.IsAppOnCluster(service.Path.Group(), service.ServiceSpec().App, record) && !plan.IsRetainedOn(s.state, service, record) {
 			continue
 		}

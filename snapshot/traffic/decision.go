@@ -32,7 +32,7 @@ func (t *trace) enterPods(d *departure, server intent.Path, tlsMode string, id i
 	s := t.graphBuilderOn(server)
 	a := arrival{trace: t, server: s, service: t.serviceIn(s.state)}
 	spec := t.service.ServiceSpec()
-	a.pods = pods{cluster: server, namespace: t.known.Namespace(t.service.Path), labels: plan.Labels(spec.AppLabel)}
+	a.pods = pods{cluster: server, namespace: t.known.Namespace(t.service.Path), labels: plan.Labels(t.known.PodLabels(t.service))}
 	if a.service != nil {
 		spec, a.pods = a.service.ServiceSpec(), s.podsOf(a.service, server)
 		if a.client = t.app.clientIn(s.state, a.service); a.client != nil { // a revoked client may be the only one that has named the account
@@ -166,7 +166,7 @@ func (a *arrival) authorize(q request) response.Outcome {
 	if a.eval.id.namespace != "" && a.eval.id.account == "" { // pods that name no account get the default one
 		e := *a.eval
 		if e.id.account = "default"; d.verdict != response.VerdictUnknown && a.decide(&e, a.policies, q).verdict != d.verdict {
-			return unknown(response.CauseCondition, a.app.group, a.editFix("Add it to the serviceAccounts", a.app.group), "no intent names the service account of %s, and the account default has other rights than the rest", &a.app)
+			return unknown(response.CauseCondition, a.app.group, a.editFix("Set apps."+a.app.name+".serviceAccount", a.app.group), "no intent names the service account of %s, and the account default has other rights than the rest", &a.app)
 		}
 		if o.Cause == response.CauseNotAClient {
 			a.addNote("No intent names the service account of %s. If it runs with that of a client, it has this client's rights.", &a.app)
@@ -324,13 +324,21 @@ func (a *arrival) passNetworkPolicy() response.Outcome {
 		return allowed(response.CauseClient, a.client.Path, "the NetworkPolicy admits %s", a.name(a.client.Path))
 	}
 	selecting := r.NetworkClientsSelecting(plan.Caller{Namespace: a.app.namespace, Labels: a.app.labels()})
-	for client := range st.List(intent.KindClient, by) {
+	var clients []*intent.Object
+	for _, service := range st.IntentsOfService(a.service) {
+		if _, hasPort := portOf(service.ServiceSpec(), a.port.Port); hasPort {
+			clients = slices.AppendSeq(clients, st.List(intent.KindClient, service.Path))
+		}
+	}
+	for _, client := range clients {
 		switch spec := client.ClientSpec(); {
 		case !isOpenTo(client.Path):
 		case slices.Contains(selecting, client.Path):
 			return allowed(response.CauseSharedIdentity, client.Path, "the NetworkPolicy admits %s, whose label %s has", a.name(client.Path), &a.app)
 		case len(spec.CIDRs) > 0:
 			return unknown(response.CauseCondition, client.Path, "", "the NetworkPolicy admits the addresses of %s", a.name(client.Path))
+		case a.app.isAppOf(client) && slices.Contains(st.ClientNamespaces(client), a.app.namespace):
+			return unknown(response.CauseCondition, client.Path, "", "the NetworkPolicy admits only the pods of %s with %s", &a.app, st.PodLabels(client))
 		}
 	}
 	a.addNote("Only a NetworkPolicy refuses the call, and not every network plugin enforces those.")
@@ -339,6 +347,9 @@ func (a *arrival) passNetworkPolicy() response.Outcome {
 	}
 	if from != a.pods.cluster && len(a.client.ClientSpec().CIDRs) == 0 {
 		return refused(response.CauseIdentity, a.client.Path, a.editFix("Give the client cidrs", a.client.Path), "the NetworkPolicy knows callers from other clusters only by their addresses")
+	}
+	if st.PodLabels(a.client) == "" {
+		return refused(response.CauseNotAClient, a.client.Path, a.editFix("Set apps."+a.app.name+".labels", a.app.group), "the NetworkPolicy does not admit %s, whose pod labels are unknown", a.name(a.client.Path))
 	}
 	return refused(response.CauseNoAccessPoint, a.client.Path, a.editFix("Change its allow or accessPoints", a.client.Path), "the NetworkPolicy does not admit %s to this port", a.name(a.client.Path))
 }

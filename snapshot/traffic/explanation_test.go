@@ -233,6 +233,10 @@ func TestSuggestedExternalService(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	if objects := in.try(s, nil).missingObjects(); objects != nil {
+		t.Errorf("an app without labels gets the suggestion %v", objects)
+	}
+	s.app.appLabel = "app=new"
 	objects := in.try(s, nil).missingObjects()
 	got := objects[len(objects)-1].ExternalServiceSpec()
 	spec.App, spec.AppLabel = "new", "app=new"

@@ -107,5 +107,5 @@ func (s *subject) mayUse(st *state.State, external *intent.Object) bool {
 		return true
 	}
 	account := st.Get(external.Path.Group()).GroupSpec().ServiceAccounts[spec.App]
-	return cmp.Or(spec.AppLabel, s.app.appLabel) == s.app.appLabel && cmp.Or(account, s.app.account) == s.app.account
+	return intent.ContainsLabels(s.app.appLabel, spec.AppLabel) && cmp.Or(account, s.app.account) == s.app.account
 }

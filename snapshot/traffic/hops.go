@@ -26,7 +26,7 @@ type departure struct {
 // serviceIn returns the service intent that describes the called port of the service in a State, or nil.
 func (s *subject) serviceIn(st *state.State) *intent.Object {
 	spec := s.service.ServiceSpec()
-	candidates := slices.Collect(st.ServicesSelecting(s.known.Namespace(s.service.Path), spec.AppLabel))
+	candidates := slices.Collect(st.ServicesSelecting(s.known.Namespace(s.service.Path), s.known.PodLabels(s.service)))
 	if same := st.Get(s.service.Path); same != nil {
 		candidates = slices.Insert(candidates, 0, same)
 	}
@@ -250,8 +250,7 @@ func (t *trace) followRoute(d *departure, route *plan.CallRoute, q request) (res
 
 // mayHavePods reports whether a share leads to clusters, and its version agrees with the label of the service's pods.
 func (t *trace) mayHavePods(share *plan.CallShare) bool {
-	key, value := intent.SplitLabel(t.service.ServiceSpec().AppLabel)
-	return len(share.Clusters) > 0 && cmp.Or(share.Version[key], value) == value
+	return len(share.Clusters) > 0 && intent.AreCompatibleLabels(share.Version, plan.Labels(t.known.PodLabels(t.service)))
 }
 
 func describeShare(share *plan.CallShare, server intent.Path, isFailover bool) string {

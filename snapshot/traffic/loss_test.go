@@ -77,6 +77,12 @@ func TestLosses(t *testing.T) {
 		return spec
 	}
 	second := put(fleettest.ServicePath(0, 1), edited(fleettest.ServiceSpec(1), func(s *intent.ServiceSpec) { s.AppLabel, s.Port = "app=server0", 9090 }))
+	labels := func(labels string) ops {
+		return group(edited(tierGroup("shop", "shop", "dc"), func(g *intent.GroupSpec) { g.AppLabels = map[string]map[string]string{"server": plan.Labels(labels)} }))
+	}
+	byApp := func(text string) ops {
+		return slices.Concat(labels(text), service(func(s *intent.ServiceSpec) { s.AppLabel = "" }))
+	}
 	withoutMesh := service(func(s *intent.ServiceSpec) { s.ServiceMesh = "none" })
 	exposed := service(func(s *intent.ServiceSpec) { s.ExternalSupport, s.ExternalName = true, "shop.example.com" })
 	const (
@@ -98,6 +104,11 @@ func TestLosses(t *testing.T) {
 		"a new shop":          {nil, label(3, "shop"), nil},
 		"a cluster joins":     {label(3, "spare"), label(3, "shop"), nil},
 		"another appLabel":    {nil, service(func(s *intent.ServiceSpec) { s.AppLabel = "app=sever0" }), []string{shops + open}},
+		"the app's labels":    {nil, byApp("app=server0"), nil},
+		"other app labels":    {byApp("app=server0"), labels("app=sever0"), []string{shops + open}},
+		"one more app label":  {byApp("app=server0"), labels("app=server0,release=a"), []string{shops + open}},
+		"one app label less":  {byApp("app=server0,release=a"), labels("app=server0"), nil},
+		"overridden labels":   {labels("app=server0"), labels("app=other"), nil},
 		"another port":        {nil, service(func(s *intent.ServiceSpec) { s.Port, s.OpenPorts = 80, []int{9090} }), nil},
 		"another name":        {nil, slices.Concat(remove(in), put(in+"-2", fleettest.ServiceSpec(0)), put(in+"-2/clients/c", fleettest.ClientSpec())), nil},
 		"authorization open": {

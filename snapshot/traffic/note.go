@@ -35,7 +35,7 @@ func (c *comparison) notes() (out []string) {
 			}
 		}
 		if (len(servers) > 0 || after.canSee("", path)) && isUnverified(next, service) && !isUnverified(old, old.Get(path)) {
-			out = append(out, fmt.Sprintf("callers on other clusters accept any workload of the mesh as %s: name the account of app %s in the group's serviceAccounts",
+			out = append(out, fmt.Sprintf("callers on other clusters accept any workload of the mesh as %s: set apps.%s.serviceAccount in its group",
 				next.Host(service), service.ServiceSpec().App))
 		}
 	}
@@ -94,23 +94,23 @@ func isUnverified(st *state.State, service *intent.Object) bool {
 
 // portNotes says how the ports of a service intent's pods that no service has close or open on a cluster.
 func portNotes(before, after *graphBuilder, service *intent.Object, cluster intent.Path) (out []note) {
-	spec, namespace := service.ServiceSpec(), after.state.Namespace(service.Path)
+	labels, namespace := after.state.PodLabels(service), after.state.Namespace(service.Path)
 	if namespace == plan.RootNamespace(clusterSpec(after.state, cluster)) { // it gets no policies
 		return nil
 	}
-	was, wasOpen := before.otherPorts(namespace, spec.AppLabel, cluster)
-	is, open := after.otherPorts(namespace, spec.AppLabel, cluster)
+	was, wasOpen := before.otherPorts(namespace, labels, cluster)
+	is, open := after.otherPorts(namespace, labels, cluster)
 	if is != "" && is != was {
-		out = append(out, note{"the other ports", spec.AppLabel, namespace, "are closed to " + is + ": openPorts leaves a port open"})
+		out = append(out, note{"the other ports", labels, namespace, "are closed to " + is + ": openPorts leaves a port open"})
 	}
 	for _, port := range open {
 		if is != "" && !slices.Contains(wasOpen, port) {
-			out = append(out, note{"port " + strconv.Itoa(port), spec.AppLabel, namespace, "is open to every caller"})
+			out = append(out, note{"port " + strconv.Itoa(port), labels, namespace, "is open to every caller"})
 		}
 	}
 	for _, port := range wasOpen {
 		if is != "" && !slices.Contains(open, port) {
-			out = append(out, note{"port " + strconv.Itoa(port), spec.AppLabel, namespace, "is no longer open to every caller"})
+			out = append(out, note{"port " + strconv.Itoa(port), labels, namespace, "is no longer open to every caller"})
 		}
 	}
 	return out

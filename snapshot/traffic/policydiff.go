@@ -3,6 +3,7 @@ package traffic
 import (
 	"cmp"
 	"encoding/binary"
+	"iter"
 	"maps"
 	"slices"
 	"strings"
@@ -166,7 +167,7 @@ func (c *policyDiff) targets(units []intent.Path) []*target {
 				if clusters == nil {
 					clusters = st.ServerClusters(unit)
 				}
-				add(st.Namespace(path), []string{unit.ServiceSpec().AppLabel}, clusters)
+				add(st.Namespace(path), intent.LabelPairs(st.PodLabels(unit)), clusters)
 			case unit.Kind() == intent.KindIstioResource, unit.Kind() == intent.KindGeneratorResult:
 				if policies := c.policiesOf(st, unit); len(policies) > 0 {
 					clusters := c.changedClusters(st, path)
@@ -239,7 +240,16 @@ func (c *policyDiff) addSelected(policy rawPolicy, clusters []intent.Path, add f
 			}
 		}
 	}
-	if len(meshWide) == 0 && (len(local) == 0 || len(policy.labels) > 0) { // the services of a label belong to its target
+	addServices := func(services iter.Seq[*intent.Object], on []intent.Path) {
+		for service := range services {
+			addIfSelected(c.old.Namespace(service.Path), intent.LabelPairs(c.old.PodLabels(service)), state.CommonClusters(c.old.ServerClusters(service), on))
+		}
+	}
+	switch {
+	case len(clusters) == 0:
+		return
+	case len(meshWide) == 0 && len(policy.labels) > 0:
+		addServices(c.old.ServicesWithLabel(policy.Namespace, policy.labels[0]), local)
 		return
 	}
 	for group := range c.old.List(intent.KindGroup, "") {
@@ -247,11 +257,8 @@ func (c *policyDiff) addSelected(policy rawPolicy, clusters []intent.Path, add f
 		if namespace == policy.Namespace {
 			on = clusters
 		}
-		if len(on) == 0 {
-			continue
-		}
-		for service := range c.old.List(intent.KindService, group.Path) {
-			addIfSelected(namespace, []string{service.ServiceSpec().AppLabel}, state.CommonClusters(c.old.ServerClusters(service), on))
+		if len(on) > 0 {
+			addServices(c.old.List(intent.KindService, group.Path), on)
 		}
 	}
 }
@@ -275,11 +282,8 @@ func (c *policyDiff) recordsOf(clusters []intent.Path) [][2]*intent.Object {
 }
 
 // selectingServices returns the services that select the pods of a target, on any cluster.
-func selectingServices(st *state.State, t *target) (out []*intent.Object) {
-	for _, label := range t.labels {
-		out = slices.AppendSeq(out, st.ServicesSelecting(t.namespace, label))
-	}
-	return out
+func selectingServices(st *state.State, t *target) []*intent.Object {
+	return slices.Collect(st.ServicesSelecting(t.namespace, strings.Join(t.labels, ",")))
 }
 
 // selectingPolicies returns those of some raw policies that select the pods of a target, on a cluster
@@ -438,6 +442,6 @@ func isRetired(d *diff.Diff, unit *intent.Object) bool {
 	if group == nil || len(group.GroupSpec().Placements) == 0 || placesApp(group) {
 		return false
 	}
-	isSelected := len(slices.Collect(d.New.ServicesSelecting(namespace, spec.AppLabel))) > 0
+	isSelected := len(slices.Collect(d.New.ServicesSelecting(namespace, d.Old.PodLabels(unit)))) > 0
 	return !isSelected && !slices.ContainsFunc(slices.Collect(d.New.GroupsWithNamespace(namespace)), placesApp)
 }

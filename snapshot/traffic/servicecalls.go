@@ -51,10 +51,13 @@ func (from caller) identityOn(st *state.State, cluster intent.Path) identity {
 // account and other pods, the labels of the caller are not known.
 func (c *serviceCalls) callersOf(o *intent.Object) (out []caller) {
 	client := plan.NewClient(c.state, o)
-	labels := plan.Labels(client.Spec.AppLabel)
+	var labels map[string]string
+	if client.PodLabels != "" {
+		labels = plan.Labels(client.PodLabels)
+	}
 	for other := range c.state.List(intent.KindClient, c.service.Path) {
 		spec := other.ClientSpec()
-		if spec.App == client.Spec.App && spec.ServiceAccount == client.Spec.ServiceAccount && spec.AppLabel != client.Spec.AppLabel &&
+		if spec.App == client.Spec.App && spec.ServiceAccount == client.Spec.ServiceAccount && c.state.PodLabels(other) != client.PodLabels &&
 			intent.ClientGroup(other) == intent.ClientGroup(o) {
 			labels = nil
 		}

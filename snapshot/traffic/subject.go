@@ -53,7 +53,7 @@ type workload struct {
 	name               string
 	client             intent.Path // by which the question names it, or ""
 	namespace, account string      // the account is "" if no intent states it
-	appLabel           string      // "" if no intent states it
+	appLabel           string      // see [intent.FormatLabels]; "" if no intent states the labels
 }
 
 // String names the app in a sentence.
@@ -72,9 +72,6 @@ func (w *workload) labels() map[string]string {
 	}
 	return plan.Labels(w.appLabel)
 }
-
-// likelyLabel returns the label of the app's pods, or the default of a document if no intent states it.
-func (w *workload) likelyLabel() string { return cmp.Or(w.appLabel, "app="+w.name) }
 
 func (w *workload) isAppOf(client *intent.Object) bool {
 	return client.ClientSpec().App == w.name && intent.ClientGroup(client) == w.group
@@ -313,7 +310,7 @@ func (in *callQuery) describeApp(s *subject) {
 		if w.namespace == "" && len(c.Namespaces) > 0 && !slices.Contains(c.Namespaces, st.Namespace(w.group)) {
 			w.namespace = c.Namespaces[0]
 		}
-		w.namespace, w.account, w.appLabel = cmp.Or(w.namespace, st.Namespace(w.group)), cmp.Or(w.account, c.ServiceAccount), cmp.Or(w.appLabel, c.Spec.AppLabel)
+		w.namespace, w.account, w.appLabel = cmp.Or(w.namespace, st.Namespace(w.group)), cmp.Or(w.account, c.ServiceAccount), cmp.Or(w.appLabel, c.PodLabels)
 	}
 	for _, st := range []*state.State{s.known, in.confirmedState(s.cluster)} {
 		if !s.isExternal() {
@@ -328,6 +325,7 @@ func (in *callQuery) describeApp(s *subject) {
 	}
 	spec := group.GroupSpec()
 	w.namespace, w.account = cmp.Or(w.namespace, spec.Namespace), cmp.Or(w.account, spec.ServiceAccounts[w.name])
+	w.appLabel = cmp.Or(w.appLabel, s.known.AppLabels(w.group, w.name))
 	if !in.canRead(w.group) || w.account != "" && w.appLabel != "" {
 		return
 	}

@@ -135,7 +135,10 @@ func (t *trace) missingObjects() []*intent.Object {
 // newClient describes the app as a client of the service.
 func (s *subject) newClient() *intent.ClientSpec {
 	w := &s.app
-	spec := &intent.ClientSpec{App: w.name, AppLabel: w.likelyLabel(), Namespaces: []string{}, CIDRs: []string{}}
+	spec := &intent.ClientSpec{App: w.name, Namespaces: []string{}, CIDRs: []string{}}
+	if s.known.AppLabels(w.group, w.name) == "" {
+		spec.AppLabel = w.appLabel
+	}
 	if g := s.known.Get(w.group); g != nil && g.GroupSpec().ServiceAccounts[w.name] != w.account {
 		spec.ServiceAccount = w.account
 	}
@@ -158,7 +161,10 @@ func (t *trace) newExternalService() []*intent.Object {
 			return nil
 		}
 		if spec.AppLabel != "" {
-			spec.AppLabel = t.app.likelyLabel()
+			if len(t.app.labels()) != 1 { // without the right label, it would admit other apps
+				return nil
+			}
+			spec.AppLabel = t.app.appLabel
 		}
 		if spec.TLS != nil { // normalizing writes to it
 			spec.TLS = new(*spec.TLS)

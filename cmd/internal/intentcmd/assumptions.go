@@ -197,12 +197,13 @@ func (a *assumptions) addStandIn(p intent.Path) {
 	case intent.KindLogicalCloud:
 		a.add(p, nil, intent.LogicalCloudSpec{Namespace: cmp.Or(a.namespaces[p], namespace)})
 	case intent.KindGroup:
-		spec := intent.GroupSpec{Namespace: namespace, ServiceAccounts: map[string]string{}}
+		spec := intent.GroupSpec{Namespace: namespace, ServiceAccounts: map[string]string{}, AppLabels: map[string]map[string]string{}}
 		for i, app := range a.apps[p] {
 			cluster := a.newClusterPath(document.DefaultProvider)
 			a.addCluster(cluster, nil)
 			ref := intent.ClusterRef{ClusterProvider: document.DefaultProvider, Cluster: cluster.Name()}
 			spec.Placements, spec.ServiceAccounts[app] = append(spec.Placements, intent.Placement{App: app, Clusters: []intent.ClusterRef{ref}}), fmt.Sprint(unknown, i)
+			spec.AppLabels[app] = map[string]string{unknown + "app": app}
 		}
 		a.add(p, nil, spec)
 	}
@@ -249,7 +250,7 @@ func (a *assumptions) isMentionedIn(message string) bool {
 var uncheckedByKind = map[intent.Kind]string{
 	intent.KindCluster:      "gateways, labels, Istio release and other objects",
 	intent.KindLogicalCloud: "namespace",
-	intent.KindGroup:        "namespace and placements, including the spelling of apps",
+	intent.KindGroup:        "namespace, labels and placements, including the spelling of apps",
 	intent.KindTrafficGroup: "other intents",
 }
 

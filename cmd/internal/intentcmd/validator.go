@@ -187,7 +187,7 @@ func (v *validator) addWarnings(ctx context.Context, assumed *assumptions) error
 	st := v.store.state
 	for p, d := range byPath {
 		if o := st.Get(p); o != nil && p.Kind() == intent.KindGroup {
-			v.checkAccounts(d, o.GroupSpec())
+			v.checkApps(d, o.GroupSpec())
 		}
 	}
 	warnings, unanalyzed, err := lint.FirstWriteWarnings(ctx, st, slices.Sorted(maps.Keys(byPath)))
@@ -218,13 +218,20 @@ func (v *validator) addWarnings(ctx context.Context, assumed *assumptions) error
 	return nil
 }
 
-// checkAccounts warns of a service account for an app that is not placed. If the name is misspelled, the
+// checkApps warns about an app that a group describes but does not place. If the name is misspelled, the
 // real app has another identity than its author thinks.
-func (v *validator) checkAccounts(d documents.Document, group *intent.GroupSpec) {
-	placed := placedApps(group)
+func (v *validator) checkApps(d documents.Document, group *intent.GroupSpec) {
+	pointers := map[string]string{}
 	for app := range group.ServiceAccounts {
+		pointers[app] = "/spec/serviceAccounts/" + app
+	}
+	for app := range group.AppLabels {
+		pointers[app] = "/spec/appLabels/" + app
+	}
+	placed := placedApps(group)
+	for app, pointer := range pointers {
 		if !slices.Contains(placed, app) {
-			v.warnings = append(v.warnings, d.Place.Violation("/spec/serviceAccounts/"+app, "no placement has this app"+suggest(app, placed, "")).String())
+			v.warnings = append(v.warnings, d.Place.Violation(pointer, "no placement has this app"+suggest(app, placed, "")).String())
 		}
 	}
 }

@@ -1,0 +1,44 @@
+package intent
+
+import (
+	"slices"
+	"strings"
+)
+
+// FormatLabels returns the canonical form of pod labels: key=value pairs, sorted and separated by commas.
+// An appLabel is a label set in this form.
+func FormatLabels(labels map[string]string) string {
+	pairs := make([]string, 0, len(labels))
+	for key, value := range labels {
+		pairs = append(pairs, key+"="+value)
+	}
+	slices.Sort(pairs)
+	return strings.Join(pairs, ",")
+}
+
+// LabelPairs returns the key=value pairs of labels in canonical form.
+func LabelPairs(labels string) []string {
+	if labels == "" {
+		return nil
+	}
+	return strings.Split(labels, ",")
+}
+
+// ContainsLabels reports whether labels include every label of selector. Both are in canonical form.
+func ContainsLabels(labels, selector string) bool {
+	pairs := LabelPairs(labels)
+	return !slices.ContainsFunc(LabelPairs(selector), func(pair string) bool { return !slices.Contains(pairs, pair) })
+}
+
+// AreNestedLabels reports whether one of two selectors in canonical form selects all pods of the other.
+func AreNestedLabels(a, b string) bool { return ContainsLabels(a, b) || ContainsLabels(b, a) }
+
+// AreCompatibleLabels reports whether a pod can have both sets of labels.
+func AreCompatibleLabels(a, b map[string]string) bool {
+	for key, value := range a {
+		if other, ok := b[key]; ok && other != value {
+			return false
+		}
+	}
+	return true
+}

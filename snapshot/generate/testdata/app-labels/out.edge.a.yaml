@@ -1,0 +1,278 @@
+apiVersion: v1
+kind: Namespace
+metadata:
+  annotations:
+    argocd.argoproj.io/sync-options: Delete=false,Prune=false
+    helm.sh/resource-policy: keep
+    kustomize.toolkit.fluxcd.io/prune: disabled
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: shop
+spec: {}
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/all
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-all-service-nz6i6xd5nv7hylim
+  namespace: shop
+spec:
+  host: all.shop.svc.cluster.local
+  trafficPolicy:
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: security.istio.io/v1
+kind: PeerAuthentication
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/all
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-all-peax6bvlxbdoc6v5
+  namespace: shop
+spec:
+  mtls:
+    mode: STRICT
+  selector:
+    matchLabels:
+      name: api
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-api-lfxmit6qlqy7atlc
+  namespace: shop
+spec:
+  addresses:
+  - 240.241.212.221
+  endpoints:
+  - address: api.shop.svc.cluster.local
+    labels:
+      security.istio.io/tlsMode: istio
+  exportTo:
+  - .
+  hosts:
+  - api.shop.mesh.internal
+  location: MESH_INTERNAL
+  ports:
+  - name: http-80
+    number: 80
+    protocol: HTTP
+  resolution: DNS
+  subjectAltNames:
+  - spiffe://cluster.local/ns/shop/sa/api
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-api-lfxmit6qlqy7atlc
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  host: api.shop.mesh.internal
+  trafficPolicy:
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-api-service-wzzhdf5fmhoqgms6
+  namespace: shop
+spec:
+  host: api.shop.svc.cluster.local
+  trafficPolicy:
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-api-lfxmit6qlqy7atlc
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  hosts:
+  - api.shop.mesh.internal
+  http:
+  - match:
+    - port: 80
+      sourceLabels:
+        name: web
+        release: a
+    name: patient
+    route:
+    - destination:
+        host: api.shop.svc.cluster.local
+        port:
+          number: 80
+    timeout: 30s
+  - match:
+    - port: 80
+    route:
+    - destination:
+        host: api.shop.svc.cluster.local
+        port:
+          number: 80
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-api-service-wzzhdf5fmhoqgms6
+  namespace: shop
+spec:
+  hosts:
+  - api.shop.svc.cluster.local
+  http:
+  - match:
+    - port: 80
+      sourceLabels:
+        name: web
+        release: a
+      sourceNamespace: shop
+    name: patient
+    route:
+    - destination:
+        host: api.shop.svc.cluster.local
+        port:
+          number: 80
+    timeout: 30s
+  - match:
+    - port: 80
+    route:
+    - destination:
+        host: api.shop.svc.cluster.local
+        port:
+          number: 80
+---
+apiVersion: security.istio.io/v1
+kind: PeerAuthentication
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-api-lfxmit6qlqy7atlc
+  namespace: shop
+spec:
+  mtls:
+    mode: STRICT
+  selector:
+    matchLabels:
+      name: api
+      release: a
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-api-batch-allow-prlesut52bzj3kp4
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/batch
+  selector:
+    matchLabels:
+      name: api
+      release: a
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-api-web-allow-rwmoonxgkt76uhi5
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/web
+  selector:
+    matchLabels:
+      name: api
+      release: a
+---
+apiVersion: v1
+kind: Service
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/db
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: db
+  namespace: shop
+spec:
+  ports:
+  - name: tcp-5432
+    port: 5432
+    protocol: TCP
+    targetPort: 5432
+  selector:
+    name: db
+    release: a
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/db
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-db-25latrvdywdka6gb
+  namespace: shop
+spec:
+  ingress:
+  - from:
+    - namespaceSelector:
+        matchLabels:
+          kubernetes.io/metadata.name: shop
+      podSelector:
+        matchLabels:
+          name: web
+          release: a
+    ports:
+    - port: 5432
+      protocol: TCP
+  podSelector:
+    matchLabels:
+      name: db
+      release: a
+  policyTypes:
+  - Ingress
