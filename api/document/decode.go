@@ -112,6 +112,9 @@ func (d *decoder) decode(document map[string]any) {
 	first := len(d.objects)
 	d.add(form, top, "/spec")
 	within := d.objects[first+1:]
+	if form.Kind == intent.KindService {
+		d.inferProtocols(top, within)
+	}
 	if set, isInSet := mapOf(metadata["labels"])[intent.SetLabel]; isInSet {
 		for _, o := range within {
 			o.joinSet(set)
@@ -182,6 +185,11 @@ func (d *decoder) takePath(form *Form, metadata map[string]any) intent.Path {
 func (d *decoder) add(form *Form, o *Decoded, at string) {
 	d.objects = append(d.objects, o)
 	o.Metadata["name"], o.Defaults = o.Path.Name(), map[string]string{}
+	for _, name := range slices.Sorted(maps.Keys(form.Replaced)) {
+		if _, isPresent := take(o.Spec, name); isPresent {
+			d.refuse(at+"/"+name, "is not a field of a document: write %s", form.Replaced[name])
+		}
+	}
 	d.checkFields(at, o.Spec, form.SpecFields())
 	if form.expand != nil {
 		form.expand(&draft{o, d, at})

@@ -15,6 +15,7 @@ import (
 func TestDecodeRefuses(t *testing.T) {
 	const call = `must be a method in capitals and a path, such as GET /items/*, or "* /items/*" for any method`
 	client := func(spec string) string { return "kind: Client, metadata: {name: c, service: s}, spec: {" + spec + "}" }
+	groupSpec := func(spec string) string { return "kind: Group, metadata: {name: g}, spec: {" + spec + "}" }
 	group := func(placement string) string {
 		return "kind: Group, metadata: {name: g}, spec: {placements: [{" + placement + "}]}"
 	}
@@ -31,6 +32,9 @@ func TestDecodeRefuses(t *testing.T) {
 		"kind: Service, metadata: {name: s}, spec: {routes: [r]}":      "/spec/routes/0 must be an object with a name",
 		"kind: Service, metadata: {name: s}, spec: {clients: [{}]}":    "/spec/clients/0/name must not be empty",
 		"kind: Client, metadata: {name: c}":                            "/metadata/service must not be empty",
+		groupSpec("serviceAccounts: {a: b}"):                           "/spec/serviceAccounts is not a field of a document: write apps: {APP: {serviceAccount: NAME}}",
+		groupSpec("apps: [a]"):                                         "/spec/apps must be an object",
+		groupSpec("apps: {a: {label: {k: v}}}"):                        "/spec/apps/a/label is not a known field: did you mean labels?",
 		client("alow: [GET /]"):                                        "/spec/alow is not a known field: did you mean allow?",
 		client("allow: "):                                              "/spec/allow has no value: list the calls, such as [GET /items/*], or write [] to allow none",
 		client("allow: GET /"):                                         "/spec/allow must be a list",

@@ -5,6 +5,9 @@
 //	kind: Group
 //	metadata: {name: prod, project: shop}
 //	spec:
+//	  apps:
+//	    catalog:
+//	      labels: {app.kubernetes.io/name: catalog}
 //	  placements:
 //	  - {apps: [catalog], clusters: [shop-1, acme/center]}
 //	  - {apps: [frontend, till], selector: {tier: shop}}

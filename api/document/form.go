@@ -24,6 +24,8 @@ type Form struct {
 	Defaults []Default
 	// Shorthands are the fields of spec that REST lacks, or has in another shape.
 	Shorthands []Shorthand
+	// Replaced maps the fields of REST that a document must not contain to what it contains instead.
+	Replaced map[string]string
 
 	expand  func(*draft)                             // replaces the shorthands with REST's fields
 	shorten func(p intent.Path, spec map[string]any) // is its inverse
@@ -71,13 +73,7 @@ func inTrafficGroup(scopes ...Scope) []Scope {
 
 func objectName(p intent.Path, _ map[string]any) any { return p.Name() }
 
-var (
-	appDefault      = Default{"app", "the name", objectName}
-	appLabelDefault = Default{"appLabel", "app=APP", func(_ intent.Path, spec map[string]any) any {
-		app, _ := spec["app"].(string)
-		return "app=" + app
-	}}
-)
+var appDefault = Default{"app", "the name", objectName}
 
 // Forms has a form for each kind that can be exported. Callers must not change it.
 var Forms = []Form{
@@ -92,16 +88,18 @@ var Forms = []Form{
 			}
 			return p.Project().Name()
 		}}},
-		Shorthands: []Shorthand{{"placements", placementsSchema}, {"serviceAccounts", serviceAccountsSchema}},
+		Shorthands: []Shorthand{{"placements", placementsSchema}, {"apps", appsSchema}},
+		Replaced:   map[string]string{"serviceAccounts": "apps: {APP: {serviceAccount: NAME}}", "appLabels": "apps: {APP: {labels: {KEY: VALUE}}}"},
 		expand:     expandGroup, shorten: shortenGroup,
 	},
 	{Name: "TrafficGroup", Kind: intent.KindTrafficGroup, Scopes: []Scope{projectScope, groupScope, nameScope}},
 	{
 		Name: "Service", Kind: intent.KindService, Scopes: inTrafficGroup(nameScope),
 		Defaults: []Default{
-			appDefault, appLabelDefault,
+			appDefault,
 			{"serviceName", "the name", objectName},
-			{"protocol", "HTTP", func(intent.Path, map[string]any) any { return "HTTP" }},
+			// See inferProtocols. Encode always writes the protocol, so editing the rules of its output can't change it.
+			{"protocol", protocolDefault, func(intent.Path, map[string]any) any { return nil }},
 		},
 		expand: expandService,
 		shorten: func(_ intent.Path, spec map[string]any) {
@@ -110,7 +108,7 @@ var Forms = []Form{
 	},
 	{
 		Name: "Client", Kind: intent.KindClient, Scopes: inTrafficGroup(serviceScope, nameScope), List: "clients",
-		Defaults:   []Default{appDefault, appLabelDefault},
+		Defaults:   []Default{appDefault},
 		Shorthands: []Shorthand{{"allow", allowSchema}, {"project", clientProjectSchema}, {"group", clientGroupSchema}},
 		expand:     expandClient, shorten: shortenClient,
 	},
@@ -120,12 +118,7 @@ var Forms = []Form{
 		Name: "ExternalService", Kind: intent.KindExternalService, Scopes: inTrafficGroup(nameScope),
 		Defaults: []Default{
 			{"externalServiceName", "the name", objectName},
-			{"protocol", "HTTPS for port 443, and otherwise HTTP", func(_ intent.Path, spec map[string]any) any {
-				if textOf(spec["port"]) == "443" {
-					return "HTTPS"
-				}
-				return "HTTP"
-			}},
+			{"protocol", "HTTPS for port 443, HTTP for port 80 with resolution NONE, and otherwise TCP", externalProtocol},
 		},
 	},
 	{
@@ -168,6 +161,7 @@ var MetadataFields = []string{"description", "labels", "userData1", "userData2"}
 // SpecFields returns the fields that a spec may have.
 func (f *Form) SpecFields() []string {
 	out := fieldNames(reflect.TypeOf(intent.NewSpec(f.Kind)).Elem())
+	out = slices.DeleteFunc(out, func(name string) bool { return f.Replaced[name] != "" })
 	for _, s := range f.Shorthands {
 		out = append(out, s.Field)
 	}

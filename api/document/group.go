@@ -1,11 +1,15 @@
 package document
 
 import (
+	"cmp"
+	"iter"
 	"maps"
 	"reflect"
+	"slices"
 	"strconv"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/field"
 )
 
 const (
@@ -14,8 +18,12 @@ const (
 			"apps": {"type": "array", "minItems": 1, "items": {"type": "string"}, "description": "The names of the apps. An app is in one placement only."},
 			"clusters": ` + clustersSchema + `,
 			"selector": ` + selectorSchema + `}}}`
-	serviceAccountsSchema = `{"type": "object", "additionalProperties": {"type": "string"},
-		"description": "The service account of each app's pods, which is their identity. Default: the name of the app. With * any account of the namespace counts as the app."}`
+	appsSchema = `{"type": "object", "description": "The pods of each app, by the name of the app.", "additionalProperties": {
+		"type": "object", "additionalProperties": false, "description": "The pods of one app.", "properties": {
+		"labels": {"type": "object", "minProperties": 1, "additionalProperties": {"type": "string"},
+			"description": "Labels that together select all pods of the app and no others. A service requires them, unless it has an appLabel."},
+		"serviceAccount": {"type": "string",
+			"description": "The service account of the pods, which is their identity. Default: the name of the app. With * any account of the namespace counts as the app."}}}}`
 )
 
 // anyAccount stands for an app without a known service account. A document has to say so, because
@@ -34,8 +42,7 @@ func PlacementFields() (out []string) {
 
 // expandGroup gives each app a placement and a service account of its own.
 func expandGroup(d *draft) {
-	listed, _ := take(d.Spec, "serviceAccounts")
-	accounts := d.object(d.at+"/serviceAccounts", listed)
+	accounts := d.expandApps()
 	var placements []any
 	entryOf := map[string]int{} // by app
 	if entries, isPresent := take(d.Spec, "placements"); isPresent {
@@ -81,21 +88,44 @@ func expandGroup(d *draft) {
 	}
 }
 
+// expandApps moves the labels of the apps to appLabels, and returns the service accounts of the apps.
+func (d *draft) expandApps() (accounts map[string]any) {
+	listed, _ := take(d.Spec, "apps")
+	apps := d.object(d.at+"/apps", listed)
+	accounts, labels := map[string]any{}, map[string]any{}
+	for _, name := range slices.Sorted(maps.Keys(apps)) {
+		if fault := field.CheckName(name); fault != "" {
+			d.refuse(d.at+"/apps", "the name of an app: %s", fault)
+			continue
+		}
+		at := d.at + "/apps/" + name
+		fields := d.object(at, apps[name])
+		d.checkFields(at, fields, []string{"labels", "serviceAccount"})
+		d.sources["/spec/appLabels/"+name], d.sources["/spec/serviceAccounts/"+name] = at+"/labels", at+"/serviceAccount"
+
+		accounts[name] = name
+		if account, isPresent := fields["serviceAccount"]; isPresent {
+			accounts[name] = account
+		}
+		if value, isPresent := fields["labels"]; isPresent {
+			labels[name] = value
+		}
+	}
+	if len(labels) > 0 {
+		d.Spec["appLabels"] = labels
+	}
+	return accounts
+}
+
 // shortenGroup joins adjacent placements that differ only in their app, which keeps their order.
 func shortenGroup(_ intent.Path, spec map[string]any) {
-	accounts := map[string]any{}
-	maps.Copy(accounts, mapOf(spec["serviceAccounts"]))
+	isPlaced := map[string]bool{}
 	var entries []any
 	var last map[string]any // the last entry without its apps
 	for _, placement := range listOf(spec["placements"]) {
 		fields := mapOf(placement)
 		app, _ := take(fields, "app")
-		switch name := textOf(app); accounts[name] {
-		case name:
-			delete(accounts, name)
-		case nil:
-			accounts[name] = anyAccount
-		}
+		isPlaced[textOf(app)] = true
 		if shortenSelector(fields); !reflect.DeepEqual(fields, last) {
 			entries, last = append(entries, fields), maps.Clone(fields)
 		}
@@ -105,7 +135,26 @@ func shortenGroup(_ intent.Path, spec map[string]any) {
 	if len(entries) > 0 {
 		spec["placements"] = entries
 	}
-	if spec["serviceAccounts"] = accounts; len(accounts) == 0 {
-		delete(spec, "serviceAccounts")
+	shortenApps(spec, isPlaced)
+}
+
+// shortenApps replaces appLabels and serviceAccounts with apps. It omits the placed apps that have only defaults.
+func shortenApps(spec map[string]any, isPlaced map[string]bool) {
+	labels, accounts := mapOf(spec["appLabels"]), mapOf(spec["serviceAccounts"])
+	delete(spec, "appLabels")
+	delete(spec, "serviceAccounts")
+
+	apps := map[string]any{}
+	for _, names := range []iter.Seq[string]{maps.Keys(isPlaced), maps.Keys(labels), maps.Keys(accounts)} {
+		for name := range names {
+			app := map[string]any{"labels": labels[name], "serviceAccount": cmp.Or[any](accounts[name], anyAccount)}
+			dropEqual(app, map[string]any{"labels": nil, "serviceAccount": name})
+			if len(app) > 0 || !isPlaced[name] {
+				apps[name] = app
+			}
+		}
+	}
+	if len(apps) > 0 {
+		spec["apps"] = apps
 	}
 }

@@ -25,6 +25,15 @@ func toMap(value any) (map[string]any, error) {
 	return out, nil
 }
 
+// fromMap converts a JSON object to a struct. It skips values of the wrong type, which the server rejects later.
+func fromMap[T any](fields map[string]any) *T {
+	out := new(T)
+	if text, err := json.Marshal(fields); err == nil {
+		_ = json.Unmarshal(text, out)
+	}
+	return out
+}
+
 // textOf returns a string as it is, and the digits of a number.
 func textOf(value any) string { return fmt.Sprint(value) }
 

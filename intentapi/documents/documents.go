@@ -91,7 +91,7 @@ func Parse(files []document.File, limits Limits) (Documents, error) {
 	if err := limits.checkSyntax(files); err != nil {
 		return Documents{}, err
 	}
-	p := parser{left: maxExpansion * limits.Bytes, described: map[intent.Path]Place{}}
+	p := parser{left: maxExpansion * limits.Bytes, described: map[intent.Path]Place{}, defaultsToTCP: map[intent.Path]bool{}}
 	count := 0
 	for _, f := range files {
 		if len(bytes.TrimSpace(f.Data)) == 0 {
@@ -110,6 +110,7 @@ func Parse(files []document.File, limits Limits) (Documents, error) {
 		count += len(nodes)
 	}
 
+	p.checkProtocols()
 	p.skipBelow()
 	SortParentsFirst(p.Objects)
 	switch {
@@ -139,6 +140,9 @@ type parser struct {
 	violations []field.Violation
 	described  map[intent.Path]Place
 	left       int64 // see [parser.spend]
+
+	defaultsToTCP map[intent.Path]bool // by service
+	httpRules     []Document           // the objects that need an HTTP port
 }
 
 func (d *parser) reject(place Place, pointer, message string) {
@@ -174,12 +178,26 @@ func (d *parser) addShort(place Place, fields map[string]any) error {
 		if o.IsImplied {
 			doc.Action = CreateIfAbsent
 		}
+		if o.DefaultsToTCP() {
+			d.defaultsToTCP[o.Path] = true
+		} else if o.NeedsHTTP() {
+			d.httpRules = append(d.httpRules, doc)
+		}
 		doc.State = o.State
 		if err := d.addObject(doc, o.Metadata, o.Spec); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// checkProtocols rejects HTTP rules for a service that defaults to TCP because they are not in its own document.
+func (d *parser) checkProtocols() {
+	for _, rule := range d.httpRules {
+		if service := rule.Path.Service(); d.defaultsToTCP[service] {
+			d.reject(rule.Place, "", "needs HTTP, but "+document.Name(service)+" omits a protocol, which means TCP: set protocol in its document")
+		}
+	}
 }
 
 // addLong parses a document that has a REST path, of Meshwright or of EMCO.

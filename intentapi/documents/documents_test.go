@@ -132,6 +132,27 @@ func TestInvalidDocuments(t *testing.T) {
 	}
 }
 
+func TestSeparateHTTPRules(t *testing.T) {
+	const rejected = "in.yaml:3 (document 2): spec.allow[0]: needs HTTP, but service default/default/s omits a protocol, which means TCP: set protocol in its document"
+	for _, test := range []struct{ service, allow, want string }{
+		{"port: 80", "GET /", rejected},
+		{"port: 80, protocol: HTTP, ports: [{port: 81}]", "GET /", rejected},
+		{"port: 80", "", ""},
+		{"port: 80, protocol: HTTP", "GET /", ""},
+		{"port: 80, routes: [{name: r, timeout: 1s}]", "GET /", ""},
+	} {
+		_, err := parseText("{apiVersion: meshwright.io/v1, kind: Service, metadata: {name: s}, spec: {"+test.service+"}}\n---\n"+
+			"{apiVersion: meshwright.io/v1, kind: Client, metadata: {name: c, service: s}, spec: {allow: ["+test.allow+"]}}", TenantLimits)
+		got := ""
+		if err != nil {
+			got = problem.From(err).Errors[0].String()
+		}
+		if got != test.want {
+			t.Errorf("%s with [%s]: got %q, want %q", test.service, test.allow, got, test.want)
+		}
+	}
+}
+
 func TestLocateField(t *testing.T) {
 	d := parse(t, "anchor: "+group+"\nmetadata:\n  name: g\nspec:\n  ports:\n    - port: 1\n    - port: 2\n      a/b: 3\n").Objects[0]
 	for pointer, want := range map[string]string{

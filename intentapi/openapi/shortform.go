@@ -95,10 +95,15 @@ func (d *Document) shortSpec(form *document.Form) (*Schema, error) {
 		}
 		spec.add(shorthand.Field, s, false)
 	}
+	maps.DeleteFunc(spec.Properties, func(name string, _ *Schema) bool { return form.Replaced[name] != "" })
+	spec.PropertyNames = slices.DeleteFunc(spec.PropertyNames, func(name string) bool { return form.Replaced[name] != "" })
 	for _, def := range form.Defaults {
 		s := spec.Properties[def.Field]
 		s.Description = strings.TrimSpace(s.Description) + " Default: " + def.Description + "."
 		spec.add(def.Field, s, false)
+	}
+	if form.Kind == intent.KindService { // further ports have the same default
+		spec.Properties["ports"].Items.add("protocol", spec.Properties["protocol"], false)
 	}
 	for _, child := range form.Children() {
 		entry, err := d.shortSpec(child)

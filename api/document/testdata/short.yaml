@@ -53,12 +53,21 @@ apiVersion: meshwright.io/v1
 kind: Group
 metadata: {name: prod, project: shop}
 spec:
+  apps:
+    batch: {serviceAccount: jobs}
+    catalog:
+      labels: {name: catalog, release: prod}
+    cron: {}
+    probe:
+      labels: {name: probe}
+      serviceAccount: '*'
+    stock: {serviceAccount: inventory}
+    till: {serviceAccount: '*'}
   placements:
   - apps: [catalog, stock]
     clusters: [shop-1, acme/center]
   - apps: [till, frontend]
     selector: {tier: shop}
-  serviceAccounts: {batch: jobs, stock: inventory, till: '*'}
 ---
 apiVersion: meshwright.io/v1
 kind: TrafficGroup
@@ -73,6 +82,7 @@ metadata:
   labels: {meshwright.io/set: shop}
 spec:
   port: 8080
+  protocol: HTTP
   clients:
   - name: blocked
     allow: []
