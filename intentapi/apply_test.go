@@ -20,13 +20,13 @@ const guestBody = `{"metadata":{"name":"guest"},"spec":{"app":"web","appLabel":"
 // basketURL is the short path of the fleet's service, and webEntry is its client as a document lists it.
 const (
 	basketURL = "/v2/documents/services/basket"
-	webEntry  = `{"name":"web","accessPoints":[{"name":"read","action":"ALLOW","url":["/basket/*"],"access":["GET"]}]}`
+	webEntry  = `{"name":"web","appLabel":"app=web","accessPoints":[{"name":"read","action":"ALLOW","url":["/basket/*"],"access":["GET"]}]}`
 )
 
 // basketDocument returns the document of the fleet's service with some clients.
 func basketDocument(clients string) string {
 	return `{"apiVersion":"meshwright.io/v1","kind":"Service","metadata":{"name":"basket","project":"shop","group":"store/v1/production","trafficGroup":"traffic"},` +
-		`"spec":{"port":8080,"clients":[` + clients + "]}}\n"
+		`"spec":{"port":8080,"protocol":"HTTP","appLabel":"app=basket","clients":[` + clients + "]}}\n"
 }
 
 // groupDocuments returns the documents of some empty groups, one on each line.
@@ -169,6 +169,7 @@ spec:
   clients:
   - name: frontend
     allow: [GET /items]
+  appLabel: app=catalog
 `
 
 func TestApplyLocatesErrors(t *testing.T) {

@@ -30,7 +30,7 @@ func TestAgentKeepsConfiguration(t *testing.T) {
 	i := istiod.Start(t, istiod.Config{ConfigSource: r.XDSAddr()})
 	waitForBundle(t, h, i, "edge/shop-1")
 
-	const placement = "{metadata: {name: prod}, spec: {namespace: shop, placements: [{app: frontend, clusters: [" + edge2 + "]}]}}"
+	const placement = "{metadata: {name: prod}, spec: {namespace: shop, " + exampleLabels + ", placements: [{app: frontend, clusters: [" + edge2 + "]}]}}"
 	h.Put(t, group, placement)
 	waitForBundle(t, h, i, "edge/shop-1")
 	backup := filepath.Join(t.TempDir(), "backup")

@@ -31,6 +31,9 @@ const (
 	catalog     = shopIntents + "/inbound-intents/catalog"
 )
 
+// exampleLabels are the labels of the example's apps, which a replacement of its group must keep.
+const exampleLabels = "appLabels: {catalog: {app: catalog}, frontend: {app: frontend}}"
+
 // References to clusters, as placements have them.
 const (
 	edge1 = "{clusterProvider: edge, cluster: shop-1}"
@@ -75,6 +78,7 @@ func placeApps(t *testing.T, h *meshwright.Node, apps map[string]string) {
 metadata: {name: prod}
 spec:
   namespace: shop
+  ` + exampleLabels + `
   placements:
     - {app: catalog, clusters: [` + edge1 + `]}
     - {app: frontend, clusters: [` + edge2 + `]}

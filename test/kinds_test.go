@@ -23,6 +23,7 @@ func TestCreateAndDeleteEachKind(t *testing.T) {
 metadata: {name: prod}
 spec:
   namespace: shop
+  `+exampleLabels+`
   placements:
     - {app: catalog, clusters: [`+edge1+`], selector: {matchLabels: {tier: extra}}}
     - {app: frontend, clusters: [`+edge2+`]}`)

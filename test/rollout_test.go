@@ -45,7 +45,7 @@ func startRolloutFleet(t *testing.T) *rolloutFleet {
 		e.Connect(t)
 		f.edges = append(f.edges, e)
 	}
-	f.node.Put(t, group, "{metadata: {name: prod}, spec: {namespace: shop, placements: [{app: catalog, clusters: ["+edge1+"]}, {app: frontend, clusters: ["+edge2+"], selector: {matchLabels: {simulated: 'yes'}}}]}}")
+	f.node.Put(t, group, "{metadata: {name: prod}, spec: {namespace: shop, "+exampleLabels+", placements: [{app: catalog, clusters: ["+edge1+"]}, {app: frontend, clusters: ["+edge2+"], selector: {matchLabels: {simulated: 'yes'}}}]}}")
 	debugAddr := process.FreeAddr(t)
 	r := meshwright.NewAgent(t, "--hub", hubAddr(f.Nodes[1])+","+hubAddr(f.Nodes[2]), "--join-token", f.node.JoinToken(t, "edge/shop-2"), "--istiod", "http://"+debugAddr)
 	r.Launch(t)

@@ -128,7 +128,7 @@ func TestLargeFolder(t *testing.T) {
 		return fmt.Sprintf("---\n{apiVersion: meshwright.io/v1, kind: %s, metadata: {%s}, spec: {%s}}\n", kind, metadata, spec)
 	}
 	group := func(name string) string {
-		return doc("Group", "name: "+name, "namespace: "+name+", placements: [{apps: [web, api], selector: {tier: dc}}]")
+		return doc("Group", "name: "+name, "namespace: "+name+", apps: {api: {labels: {app: api}}}, placements: [{apps: [web, api], selector: {tier: dc}}]")
 	}
 	service := func(group, allow string) string {
 		return doc("Service", "name: api, group: "+group, "port: 80, targetPort: 80, clients: [{name: web, allow: ["+allow+"]}]")
@@ -181,7 +181,7 @@ func TestLargeFolder(t *testing.T) {
 // without its access points, for example, could make every call.
 func TestLargeFolderIsAtomic(t *testing.T) {
 	env := cli.Environment{"MESHWRIGHT_SERVER": newClient(t, mustStart(t)).URL()}
-	const service = "---\n{apiVersion: meshwright.io/v1, kind: Service, metadata: {name: %s}, spec: {port: %d, clients: [{name: c, allow: [GET /]}]}}\n"
+	const service = "---\n{apiVersion: meshwright.io/v1, kind: Service, metadata: {name: %s}, spec: {appLabel: app=%[1]s, port: %d, clients: [{name: c, allow: [GET /]}]}}\n"
 	dir := t.TempDir()
 	testfile.Write(t, filepath.Join(dir, "group.yaml"), shortGroup)
 	for i := range 10 {

@@ -55,7 +55,7 @@ func checkSize(t *testing.T, text string, maxLines int) {
 
 func TestBoutiqueInShortForm(t *testing.T) {
 	short, long := testfile.Read(t, "../../test/traffic/testdata/boutique.yaml"), testfile.Read(t, "../../test/traffic/testdata/boutique-long.yaml")
-	checkSize(t, short, 130)
+	checkSize(t, short, 150)
 	var clusters strings.Builder
 	for i, name := range []string{"a", "b", "c"} {
 		fmt.Fprintf(&clusters, `---
@@ -87,7 +87,7 @@ func TestConcurrentReplacements(t *testing.T) {
 	texts := make([]string, 6)
 	var writers sync.WaitGroup
 	for i := range texts {
-		texts[i] = fmt.Sprintf("{apiVersion: meshwright.io/v1, kind: Service, metadata: {name: s}, spec: {port: 80, clients: [{name: c%d, allow: [GET /]}]}}", i)
+		texts[i] = fmt.Sprintf("{apiVersion: meshwright.io/v1, kind: Service, metadata: {name: s}, spec: {appLabel: app=s, port: 80, clients: [{name: c%d, allow: [GET /]}]}}", i)
 		writers.Go(func() {
 			if got := meshwright(texts[i], nil, "apply", "-f", "-", "--server", url); got.Code != cli.ExitOK {
 				t.Errorf("writer %d: %+v", i, got)

@@ -91,7 +91,7 @@ func TestValidateAgreesWithServer(t *testing.T) {
 	}
 
 	// This service exceeds the service size limit.
-	large := "{apiVersion: meshwright.io/v1, kind: Service, metadata: {name: large, project: shop, group: prod}, spec: {app: catalog, port: 80, ports: ["
+	large := "{apiVersion: meshwright.io/v1, kind: Service, metadata: {name: large, project: shop, group: prod}, spec: {app: catalog, port: 80, protocol: HTTP, ports: ["
 	for i := range 30 {
 		large += fmt.Sprintf("{port: %d, protocol: HTTP},", 1000+i)
 	}
@@ -117,11 +117,11 @@ func TestValidateExport(t *testing.T) {
 	server, keys := "--server=http://"+mustStart(t).RESTAddr(), fleettest.KeyPair()
 	mustRun(t, fmt.Sprintf(`
 - {apiVersion: meshwright.io/v1, kind: Cluster, metadata: {name: a}, spec: {gateways: [{name: in, role: ingress, addresses: [192.0.2.1]}]}}
-- {apiVersion: meshwright.io/v1, kind: Group, metadata: {name: default}, spec: {placements: [{apps: [web], clusters: [a]}]}}
+- {apiVersion: meshwright.io/v1, kind: Group, metadata: {name: default}, spec: {apps: {web: {labels: {app: web}}}, placements: [{apps: [web], clusters: [a]}]}}
 - apiVersion: meshwright.io/v1
   kind: Service
   metadata: {name: web}
-  spec: {port: 80, externalSupport: true, external: {externalCerts: {serviceCertificate: %s, servicePrivateKey: %s}}}
+  spec: {port: 80, protocol: HTTP, externalSupport: true, external: {externalCerts: {serviceCertificate: %s, servicePrivateKey: %s}}}
 `, keys.ServiceCertificate, keys.ServicePrivateKey), nil, "apply", server, "-f", "-")
 	got := mustRun(t, mustRun(t, "", nil, "export", server), nil, "validate", "--strict", "-f", "-")
 	want := "not checked: PLACE: the certificates, because only the server has the key of this fingerprint\n" +
@@ -136,7 +136,7 @@ func TestValidateExport(t *testing.T) {
 func TestValidateManyObjects(t *testing.T) {
 	var files strings.Builder
 	for i := range 26 {
-		fmt.Fprintf(&files, "- {apiVersion: meshwright.io/v1, kind: Service, metadata: {name: s%d}, spec: {port: 80, clients: [", i)
+		fmt.Fprintf(&files, "- {apiVersion: meshwright.io/v1, kind: Service, metadata: {name: s%d}, spec: {appLabel: app=s%[1]d, port: 80, protocol: HTTP, clients: [", i)
 		for j := range 40 {
 			fmt.Fprintf(&files, "c%d, ", j)
 		}

@@ -23,6 +23,9 @@ Cluster shop-2: {region: south, zone: a, trustDomain: shop-2.example}
 Group prod: {placements: [{apps: [catalog, admin], clusters: [center]}, {apps: [frontend, till], clusters: [shop-1]}, {apps: [stock], clusters: [shop-2]}]}
 Service catalog: {port: 8080, targetPort: 8080, clients: [{name: frontend, allow: [GET /items/*]}]}`
 
+// whyApps are the apps of the group prod, unless a test describes them itself.
+const whyApps = "apps: {catalog: {labels: {app: catalog}}, admin: {labels: {app: admin}}, frontend: {labels: {app: frontend}}, stock: {labels: {app: stock}}}"
+
 var varyingNumbers = regexp.MustCompile(`(request id|revision) [[:xdigit:]]+\b`)
 
 // whySession asks a node of its own about calls. It compares all answers with a file when the test ends.
@@ -57,6 +60,9 @@ func (s *whySession) write(lines string) {
 		kind, name, _ := strings.Cut(head, " ")
 		if service, own, hasService := strings.Cut(name, "/"); hasService {
 			name = own + ", service: " + service
+		}
+		if head == "Group prod" && !strings.HasPrefix(spec, "{apps:") {
+			spec = "{" + whyApps + ", " + spec[1:]
 		}
 		if kind == "Cluster" {
 			spec = "{delivery: bundle, " + spec[1:]
@@ -253,7 +259,7 @@ func TestWhyAccess(t *testing.T) {
 	}
 	s.ask("frontend catalog GET /items/secret", "refused Denied")
 
-	s.deliver(`Group prod: {serviceAccounts: {till: frontend}, placements: [{apps: [catalog, admin], clusters: [center]}, {apps: [frontend, till], clusters: [shop-1]}]}
+	s.deliver(`Group prod: {apps: {catalog: {labels: {app: catalog}}, till: {serviceAccount: frontend}}, placements: [{apps: [catalog, admin], clusters: [center]}, {apps: [frontend, till], clusters: [shop-1]}]}
 Service catalog: {port: 8080, jwt: [{issuer: staff, jwks: '{"keys":[{"kty":"EC","crv":"P-256","x":"f83OJ3D2xF1Bg8vub9tLe1gHMzV76e8Tus9uPHvRVEU","y":"x_FEzRu9m36HLN_tue659LNpXW6pCyStikYjKIWI5a0"}]}'}], clients: [{name: frontend, allow: [GET /items/*], accessPoints: [{name: staff, action: ALLOW, url: [/staff], access: [GET], users: [{issuer: staff}]}, {name: beta, action: ALLOW, url: [/beta], access: [GET], when: [{key: "request.headers[x-beta]", values: ["1"]}]}]}]}`)
 	s.ask("till catalog GET /items/7", "allowed SharedIdentity")
 	s.ask("frontend catalog GET /staff", "unknown NeedsToken")
@@ -265,7 +271,7 @@ func TestWhyModes(t *testing.T) {
 	s := newWhySession(t)
 	s.deliver("Service catalog: {port: 8080, authorization: audit, clients: [{name: frontend, allow: [GET /items/*]}]}")
 	s.ask("frontend catalog DELETE /items/7", "allowed Audit")
-	s.deliver("Service catalog: {port: 8080, authorization: open}")
+	s.deliver("Service catalog: {port: 8080, protocol: HTTP, authorization: open}")
 	s.ask("admin catalog", "allowed Open")
 	s.callers("catalog")
 	mustRun(t, s.ask("frontend catalog GET /", "refused NotAClient").Document, s.env, "apply", "-f", "-")
@@ -273,21 +279,21 @@ func TestWhyModes(t *testing.T) {
 	s.check("frontend catalog GET /", "allowed Open")
 	s.check("admin catalog", "allowed Open")
 
-	s.deliver("Service catalog: {port: 8080, ports: [{port: 5432, protocol: TCP}], clients: [{name: frontend, allow: [GET /items/*]}]}")
+	s.deliver("Service catalog: {port: 8080, protocol: HTTP, ports: [{port: 5432, protocol: TCP}], clients: [{name: frontend, allow: [GET /items/*]}]}")
 	s.follow("frontend catalog --port 5432 GET /items/7", "refused NoAccessPoint")
 	s.check("frontend catalog DELETE /items/7", "refused NoAccessPoint")
 	s.callers("catalog")
-	s.deliver("Service catalog: {port: 8080, management: {tlsType: NONE}, clients: [admin]}")
+	s.deliver("Service catalog: {port: 8080, protocol: HTTP, management: {tlsType: NONE}, clients: [admin]}")
 	s.ask("admin catalog", "refused TLSMode")
 
-	s.deliver(`Service catalog: {port: 8080, authorization: open}
+	s.deliver(`Service catalog: {port: 8080, protocol: HTTP, authorization: open}
 Group prod: {sidecarScope: true, placements: [{apps: [catalog, admin], clusters: [center]}, {apps: [frontend, till], clusters: [shop-1]}]}`)
 	mustRun(t, s.ask("admin catalog", "refused SidecarScope").Document, s.env, "apply", "-f", "-")
 	s.confirm()
 	s.check("admin catalog", "allowed Open")
 
 	s.deliver(`Cluster center: {gateways: [{name: ingress, role: ingress, addresses: [192.0.2.9]}]}
-Service legacy: {app: catalog, appLabel: app=legacy, port: 80, serviceMesh: none, clients: [frontend]}`)
+Service legacy: {app: catalog, appLabel: app=legacy, port: 80, protocol: HTTP, serviceMesh: none, clients: [frontend]}`)
 	s.follow("admin legacy", "refused NotAClient")
 	s.ask("frontend legacy", "unknown NotEvaluated")
 }
@@ -348,7 +354,7 @@ Route catalog/canary: {match: [{path: {exact: /items/6}}], split: [{weight: 90, 
 	s.ask("frontend catalog GET /items/5", "unknown NoAccessPoint")
 	s.ask("frontend catalog GET /items/6", "allowed Client")
 
-	s.deliver("Service stock: {port: 80, clients: [frontend]}\nService nowhere: {port: 80, clients: [frontend]}\nService admin: {port: 80, scope: region, clients: [frontend, stock]}")
+	s.deliver("Service stock: {port: 80, protocol: HTTP, clients: [frontend]}\nService nowhere: {appLabel: app=nowhere, port: 80, protocol: HTTP, clients: [frontend]}\nService admin: {port: 80, protocol: HTTP, scope: region, clients: [frontend, stock]}")
 	s.ask("frontend stock", "refused NoGateway")
 	s.ask("till stock", "refused NotAClient")
 	s.ask("frontend nowhere", "refused ServiceNotPlaced")
@@ -363,7 +369,7 @@ func TestWhyExternalServices(t *testing.T) {
 	s.confirm()
 	s.follow("frontend pay.example.com", "unknown UndeclaredHost")
 	s.ask("till pay.example.com", "allowed SharedIdentity")
-	s.deliver("ExternalService maps: {app: frontend, externalServiceName: maps.example.com, port: 80, egressGateway: true}")
+	s.deliver("ExternalService maps: {app: frontend, externalServiceName: maps.example.com, port: 80, protocol: HTTP, egressGateway: true}")
 	s.ask("frontend maps", "refused NoGateway")
 	s.deliver("Cluster shop-1: {gateways: [{name: egress, role: egress}]}")
 	s.ask("frontend maps GET /", "allowed Client")

@@ -4,6 +4,9 @@ apiVersion: meshwright.io/v1
 kind: Group
 metadata: {name: prod, project: shop}
 spec:
+  apps:
+    catalog: {labels: {app: catalog}}
+    frontend: {labels: {app: frontend}}
   placements:
   - {apps: [catalog], clusters: [shop-1, shop-2]}
   - {apps: [frontend], clusters: [shop-2]}

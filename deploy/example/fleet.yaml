@@ -43,18 +43,21 @@ spec:
   gateways:
   - {name: eastwestgateway, role: eastwest, addresses: [198.51.100.10]}
 ---
-# Which app runs on which cluster. The namespace has the name of the project, and
-# each app runs with the service account of its own name.
+# The labels of each app's pods, and the clusters that run them. The namespace has the
+# name of the project, and each app runs with the service account of its own name.
 apiVersion: meshwright.io/v1
 kind: Group
 metadata: {name: prod, project: shop}
 spec:
+  apps:
+    catalog: {labels: {app: catalog}}
+    frontend: {labels: {app: frontend}}
   placements:
   - {apps: [catalog], clusters: [shop-1]}
   - {apps: [frontend], clusters: [shop-2]}
 ---
 # Others call the catalog as catalog.shop.mesh.internal. Only its clients may:
-# the frontend may read items, and nothing else. The pods have the label app=NAME.
+# the frontend may read items, and nothing else. These rules make the port HTTP.
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: catalog, project: shop, group: prod}

@@ -53,6 +53,12 @@ kind: Group
 metadata: {name: prod, project: retail}
 spec:
   namespace: shop
+  apps:
+    till: {labels: {app: till}}
+    printer: {labels: {app: printer}}
+    stock: {labels: {app: stock}}
+    prices: {labels: {app: prices}}
+    office: {labels: {app: office}}
   placements:
   - {apps: [till, printer, stock], selector: {tier: shop}}
   - {apps: [prices, office], selector: {tier: dc}}
@@ -61,16 +67,16 @@ spec:
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: printer, project: retail, group: prod}
-spec: {port: 8080, targetPort: 8080, clients: [till]}
+spec: {port: 8080, protocol: HTTP, targetPort: 8080, clients: [till]}
 ---
 # It also calls the stock of its own shop.
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: stock, project: retail, group: prod}
-spec: {port: 8080, targetPort: 8080, clients: [till]}
+spec: {port: 8080, protocol: HTTP, targetPort: 8080, clients: [till]}
 ---
 # No shop runs this service, so tills call the data center.
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: prices, project: retail, group: prod}
-spec: {port: 8080, targetPort: 8080, clients: [till]}
+spec: {port: 8080, protocol: HTTP, targetPort: 8080, clients: [till]}

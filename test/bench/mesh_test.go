@@ -70,14 +70,15 @@ func (s meshShape) cluster(i int) string {
 
 // group places the apps of all services. After the first apply, it also places an app that no service mentions.
 func (s meshShape) group(change int) string {
-	var apps []string
+	var apps, labels []string
 	for i := range s.services {
 		apps = append(apps, fmt.Sprint("svc-", i))
+		labels = append(labels, fmt.Sprintf("svc-%d: {labels: {app: svc-%[1]d}}", i))
 	}
 	if change > 0 {
 		apps = append(apps, fmt.Sprint("unrelated-", change))
 	}
-	return formatDocument("Group", "name: prod, project: retail", "placements: [{apps: ["+strings.Join(apps, ", ")+"], selector: {tier: site}}]")
+	return formatDocument("Group", "name: prod, project: retail", "apps: {"+strings.Join(labels, ", ")+"}, placements: [{apps: ["+strings.Join(apps, ", ")+"], selector: {tier: site}}]")
 }
 
 // service returns a service that the next two services call. One path of its first client depends on change.

@@ -27,7 +27,7 @@ func (p *page) seeServices(want ...string) {
 // TestServices finds a service in the list and in the graph, and reads its page.
 func TestServices(t *testing.T) {
 	node := startExample(t)
-	const service = "apiVersion: meshwright.io/v1\nkind: Service\nmetadata: {name: %s, project: shop, group: prod}\nspec: {port: %d%s}\n"
+	const service = "apiVersion: meshwright.io/v1\nkind: Service\nmetadata: {name: %s, project: shop, group: prod}\nspec: {appLabel: app=till, protocol: HTTP, port: %d%s}\n"
 	node.Run(t, fmt.Sprintf(service+"---\n"+service, "till-100", 80, "", "till-2", 80, ""), "apply", "-f", "-")
 	const (
 		catalogRow = "catalog|shop|prod|catalog.shop.mesh.internal|8080/HTTP|shop-1|frontend|In sync"

@@ -4,6 +4,19 @@ kind: Group
 metadata: {name: prod, project: boutique}
 spec:
   sidecarScope: true
+  apps:
+    loadgenerator: {labels: {app: loadgenerator}}
+    frontend: {labels: {app: frontend}}
+    adservice: {labels: {app: adservice}}
+    recommendationservice: {labels: {app: recommendationservice}}
+    currencyservice: {labels: {app: currencyservice}}
+    productcatalogservice: {labels: {app: productcatalogservice}}
+    cartservice: {labels: {app: cartservice}}
+    checkoutservice: {labels: {app: checkoutservice}}
+    shippingservice: {labels: {app: shippingservice}}
+    paymentservice: {labels: {app: paymentservice}}
+    emailservice: {labels: {app: emailservice}}
+    redis-cart: {labels: {app: redis-cart}}
   placements:
   - {apps: [loadgenerator], clusters: [a]}
   - {apps: [frontend, adservice, recommendationservice], clusters: [a, b]}
@@ -13,7 +26,13 @@ spec:
 apiVersion: meshwright.io/v1
 kind: Service
 metadata: {name: frontend, project: boutique, group: prod}
-spec: {port: 80, targetPort: 8080, externalSupport: true, externalName: boutique.example.com, clients: [loadgenerator]}
+spec:
+  port: 80
+  protocol: HTTP
+  targetPort: 8080
+  externalSupport: true
+  externalName: boutique.example.com
+  clients: [loadgenerator]
 ---
 apiVersion: meshwright.io/v1
 kind: Service
