@@ -13,7 +13,7 @@ func hasDrainingRoutes(states []*state.State) bool {
 	return slices.ContainsFunc(states, func(st *state.State) bool { return st.Len(intent.KindDrainingRoute) > 0 })
 }
 
-// addRetainedServices adds the services of changed draining routes, and those with a former global name that an
+// addRetainedServices adds the services of changed draining routes, and those with a former gateway host that an
 // affected unit claims or gives up.
 func (f *finder) addRetainedServices(states ...*state.State) {
 	if !hasDrainingRoutes(states) {

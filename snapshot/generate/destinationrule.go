@@ -46,10 +46,17 @@ func addDestinationRules(s *plan.Service, out output) {
 	if s.IsLocal {
 		addRule(s, s.Namespace, roleService, serviceRule(s), nil, out)
 	}
+	if s.NeedsGatewayRule() {
+		balanced := *s
+		balanced.LoadBalancing = nil
+		rule := serviceRule(&balanced)
+		rule.ExportTo = []string{"."}
+		addRule(s, s.EastWestGateway.Namespace, roleGateway, rule, nil, out)
+	}
 	if s.Ambient.IsServed() && !s.HasKubernetesHost() { // see addPodEntry
 		addRule(s, s.Namespace, roleMain, podRule(s, s.Host), nil, out)
 	}
-	addEntryRules(s, slices.Concat(s.Entries, s.IngressEntries, s.GatewayEntries), out)
+	addEntryRules(s, slices.Concat(s.Entries, s.IngressEntries, s.MemberEntries, s.GatewayEntries), out)
 }
 
 // addEntryRules adds the rules for the hosts of some entries.
@@ -72,35 +79,29 @@ func addRule(s *plan.Service, namespace string, role naming.Role, spec *networki
 func entrySubsets(s *plan.Service, e *plan.Entry) (out []*networking.Subset) {
 	for _, subset := range e.Subsets {
 		var policy *networking.TrafficPolicy
-		switch {
-		case !e.CrossesClusters(), subset.GatewaySubset == intent.OtherClusters:
-		case subset.GatewaySubset == "": // the pods beside the gateways
-			own := *s
-			own.LoadBalancing = e.LoadBalancing
-			policy = podPolicy(&own, true)
-		default:
+		if e.CrossesClusters() && subset.GatewaySubset != intent.OtherClusters {
 			policy = &networking.TrafficPolicy{PortLevelSettings: entryTrafficPolicy(s, e, subset.GatewaySubset).PortLevelSettings}
 		}
-		out = append(out, &networking.Subset{Name: subset.Name, Labels: entrySubsetLabels(e, subset), TrafficPolicy: policy})
+		out = append(out, &networking.Subset{Name: subset.Name, Labels: subsetLabels(subset), TrafficPolicy: policy})
 	}
 	return out
 }
 
-// entrySubsetLabels returns the labels of the endpoints that a subset selects.
-func entrySubsetLabels(e *plan.Entry, subset plan.Subset) map[string]string {
-	switch {
-	case subset.Cluster != "":
+// subsetLabels returns the labels of the endpoints that a subset selects.
+func subsetLabels(subset plan.Subset) map[string]string {
+	if subset.Cluster != "" {
 		return map[string]string{clusterLabel: naming.Cluster(subset.Cluster)}
-	case subset.GatewaySubset != "" && e.HasPods:
-		return map[string]string{remoteLabel: "true"}
 	}
 	return subset.Labels
 }
 
 // serviceRule returns the rule for the Kubernetes name. The east-west gateway makes a filter chain of each subset.
 func serviceRule(s *plan.Service) *networking.DestinationRule {
-	failsOver := slices.ContainsFunc(slices.Concat(s.Entries, s.IngressEntries), func(e plan.Entry) bool { return len(e.Aggregates) > 0 && !e.HasPods })
-	policy := podPolicy(s, failsOver)
+	policy := podPolicy(s, s.HasServiceInAggregate())
+	// Policies for addresses refuse Istio's default server name, because the east-west gateway accepts it too.
+	if s.AdmitsAddresses && s.TLSMode == intent.TLSMutual {
+		policy.Tls.Sni = s.KubernetesHost
+	}
 	// The gateway reads the TCP idle timeout of the whole host. It can't see requests, so it would cut off slow responses.
 	if pool := policy.ConnectionPool; s.EastWestGateway != nil && s.IsHTTP && s.IdleTimeout != "" && pool.Tcp.IdleTimeout.AsDuration() < DefaultIdleTimeout {
 		httpSettings(pool).IdleTimeout, pool.Tcp.IdleTimeout = pool.Tcp.IdleTimeout, nil
@@ -109,17 +110,24 @@ func serviceRule(s *plan.Service) *networking.DestinationRule {
 	rule := &networking.DestinationRule{Host: s.KubernetesHost, TrafficPolicy: policy}
 	for _, subset := range s.Subsets {
 		added := &networking.Subset{Name: subset.Name, Labels: subset.Labels}
-		if subset.IsForGateway {
+		switch {
+		case subset.IsForGateway:
 			added.TrafficPolicy = resetPolicy(policy)
+		case subset.IsMutual:
+			added.TrafficPolicy = mutualTLSPolicy()
 		}
 		rule.Subsets = append(rule.Subsets, added)
 	}
 	return rule
 }
 
+func mutualTLSPolicy() *networking.TrafficPolicy {
+	return &networking.TrafficPolicy{Tls: &networking.ClientTLSSettings{Mode: networking.ClientTLSSettings_ISTIO_MUTUAL}}
+}
+
 // resetPolicy returns the policy that gives a subset mutual TLS and Istio's defaults, whatever its host's policy says.
 func resetPolicy(inherited *networking.TrafficPolicy) *networking.TrafficPolicy {
-	policy := &networking.TrafficPolicy{Tls: &networking.ClientTLSSettings{Mode: networking.ClientTLSSettings_ISTIO_MUTUAL}}
+	policy := mutualTLSPolicy()
 	if inherited.ConnectionPool != nil {
 		tcpSettings(policy).ConnectTimeout = durationpb.New(defaultConnectTimeout)
 	}
@@ -165,6 +173,11 @@ func clientTLSMode(mode string) networking.ClientTLSSettings_TLSmode {
 
 // entryTrafficPolicy returns the traffic policy of an entry's host. Callers ask gateways for gatewaySubset.
 func entryTrafficPolicy(s *plan.Service, e *plan.Entry, gatewaySubset string) *networking.TrafficPolicy {
+	if e.IsMember {
+		own := *s
+		own.LoadBalancing, own.TLSMode = e.LoadBalancing, e.TLSMode
+		return podPolicy(&own, true)
+	}
 	mode := clientTLSMode(e.TLSMode)
 	if e.IsForGateway {
 		// Callers have the limits and the outlier detection, not the gateway. It sees no calls, so

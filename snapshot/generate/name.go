@@ -14,7 +14,7 @@ const (
 	roleService         naming.Role = "service"   // for the Kubernetes name of the service, where it runs
 	roleKubernetesAlias naming.Role = "alias"     // for the Kubernetes name, where it does not run
 	roleGateway         naming.Role = "gateway"   // for the east-west gateway
-	rolePods            naming.Role = "pods"      // for callers, with the pods as endpoints
+	rolePods            naming.Role = "pods"      // for the local member of an aggregate
 	roleFailover        naming.Role = "failover"  // for ingress gateways that reach other clusters
 	roleAllow           naming.Role = "allow"
 	roleDeny            naming.Role = "deny"

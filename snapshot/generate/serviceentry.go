@@ -15,11 +15,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// Labels of the global name's endpoints, by which subsets select them.
-const (
-	clusterLabel = "meshwright.io/cluster" // the cluster of which the endpoint is the gateway
-	remoteLabel  = "meshwright.io/remote"  // "true" on endpoints that are gateways
-)
+// clusterLabel names the cluster of a gateway endpoint, so that subsets can select it.
+const clusterLabel = "meshwright.io/cluster"
 
 // dummyAddress is the address of a host that no app calls (RFC 7600). Without one, sidecars that
 // see the host would take all connections to its TCP ports.
@@ -35,6 +32,7 @@ func addServiceEntries(s *plan.Service, out output) {
 	}
 	addEntries(s, s.Entries, out)
 	addEntries(s, s.IngressEntries, out)
+	addEntries(s, s.MemberEntries, out)
 }
 
 // addEntries adds the ServiceEntries of some entries. The entries of callers are alike, so those
@@ -58,38 +56,25 @@ func addEntries(s *plan.Service, entries []plan.Entry, out output) {
 	}
 }
 
-// addEntry adds the ServiceEntries for the host of an entry, and that for the alias if there is
-// one. A ServiceEntry either selects pods or lists endpoints, but istiod joins the endpoints of all
-// those for one host in one namespace.
+// addEntry adds the ServiceEntry for the host of an entry, and another for the alias if there is one.
 func addEntry(s *plan.Service, e *plan.Entry, exportTo []string, out output) {
-	newSpec := func() *networking.ServiceEntry {
-		spec := newServiceEntry(s, e.Host)
-		if spec.ExportTo = exportTo; e.NeedsDNS() {
-			spec.Resolution = networking.ServiceEntry_DNS // which also takes IP addresses
-		}
-		if e.Host != s.Host && e.Instance == "" {
-			spec.Addresses = []string{dummyAddress}
-		}
-		return spec
+	spec, origins := newServiceEntry(s, e.Host), e.Clients
+	if spec.ExportTo = exportTo; e.NeedsDNS() {
+		spec.Resolution = networking.ServiceEntry_DNS // which also takes IP addresses
+	}
+	if e.Host != s.Host && e.Instance == "" {
+		spec.Addresses = []string{dummyAddress}
 	}
 	if e.SelectsPods {
-		spec, role := newSpec(), rolePods
-		switch selectPods(s, spec); {
-		case e.IsForGateway:
+		selectPods(s, spec)
+		origins = slices.Concat(origins, s.RoutingRules)
+		if e.IsForGateway {
 			renameGatewayPorts(s, spec)
-			role = entryRole(e)
-		case e.IsForIngress:
-			role = roleFailover + "-" + rolePods
-		case e.Instance != "":
-			role = entryRole(e)
 		}
-		out.add(resource.ServiceEntry, e.Namespace, role, spec, slices.Concat(e.Clients, s.RoutingRules)...)
+	} else {
+		spec.Endpoints = workloadEntries(s, e)
 	}
-	if endpoints := workloadEntries(s, e); len(endpoints) > 0 {
-		spec := newSpec()
-		spec.Endpoints = endpoints
-		out.add(resource.ServiceEntry, e.Namespace, entryRole(e), spec, e.Clients...)
-	}
+	out.add(resource.ServiceEntry, e.Namespace, entryRole(e), spec, origins...)
 	if s.Alias() != "" && e.Instance == "" {
 		out.add(resource.ServiceEntry, e.Namespace, roleKubernetesAlias, aliasEntry(s, exportTo), e.Clients...)
 	}
@@ -113,6 +98,8 @@ func entryRole(e *plan.Entry) naming.Role {
 		return roleGateway + naming.Role("/"+e.Host)
 	case e.IsForIngress:
 		return roleFailover
+	case e.IsMember:
+		return rolePods
 	case e.Instance != "":
 		return instanceRole(e.Instance)
 	}
@@ -163,12 +150,12 @@ func spiffeIDs(identities []plan.Identity) []string {
 	return out
 }
 
-// workloadEntries returns the addresses of an entry's endpoints, without the pods that it selects.
+// workloadEntries returns the addresses of an entry's endpoints: the gateways, or else the ClusterIP.
 func workloadEntries(s *plan.Service, e *plan.Entry) []*networking.WorkloadEntry {
 	weights := e.AddressWeights()
 	var out []*networking.WorkloadEntry
 	for i, endpoint := range e.Endpoints {
-		if endpoint.IsLocal() && (e.SelectsPods || !e.HasPods) {
+		if endpoint.IsLocal() && e.CrossesClusters() {
 			continue
 		}
 		var ports map[string]uint32
@@ -196,9 +183,8 @@ func endpointLabels(e *plan.Entry, endpoint *plan.Endpoint) map[string]string {
 		labels["security.istio.io/tlsMode"] = "istio"
 	}
 	for _, subset := range e.Subsets {
-		isSameSide := endpoint.IsLocal() == (subset.GatewaySubset == "")
-		if isSameSide && (subset.Cluster == "" || subset.Cluster == endpoint.Cluster.ClusterName()) {
-			maps.Copy(labels, entrySubsetLabels(e, subset))
+		if subset.Cluster == endpoint.Cluster.ClusterName() {
+			maps.Copy(labels, subsetLabels(subset))
 		}
 	}
 	return labels

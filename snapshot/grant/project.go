@@ -84,7 +84,7 @@ func (p *project) isInNamespace(host, domain string) bool {
 
 // namespaceDomains returns the domains in which each namespace has the hosts of its services.
 func namespaceDomains(st *state.State) []string {
-	return []string{st.Settings().HostSuffix, "svc." + defaultClusterDomain, naming.IngressDomain}
+	return []string{st.Settings().HostSuffix, "svc." + defaultClusterDomain, naming.IngressDomain, naming.PodsDomain}
 }
 
 func (p *project) ownsHost(host string) bool {

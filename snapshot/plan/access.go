@@ -62,7 +62,7 @@ type Addresses struct {
 	// ExceptNamespaces has those of the ingress gateways, whose identity their calls have. Calls
 	// without an identity have no namespace, and match.
 	ExceptNamespaces []string
-	// ExceptHosts has the global names in the SNI of calls through the east-west gateway.
+	// ExceptHosts has the hosts in the SNI of calls through the east-west gateway.
 	ExceptHosts []string
 }
 

@@ -134,6 +134,9 @@ func (r *CallerRoutes) NamedServers(caller Caller) (pattern string, servers []in
 	return "{cluster}.{provider}." + r.Host, servers
 }
 
+// HasServiceInAggregate is [Service.HasServiceInAggregate] for the callers' cluster.
+func (r *CallerRoutes) HasServiceInAggregate() bool { return r.plan.HasServiceInAggregate() }
+
 // ambientRoutes returns the routes of a caller on a cluster where the service is in ambient mode.
 func (r *CallerRoutes) ambientRoutes(caller Caller, isAmbient bool, port intent.ServicePort) []CallRoute {
 	p, c := r.plan, r.plan.client(caller.Client)
@@ -355,6 +358,9 @@ func callShares(p *service, to Destination, servers []Endpoint) []CallShare {
 	}
 	isWeighted := len(servers) > 1 && (p.Locality.Mode == "weighted" || p.Locality.Mode == "none" && servers[0].IsLocal())
 	switch {
+	case to.Host == memberHost(p.Name, p.Namespace):
+		share.Clusters = [][]intent.Path{{p.cluster.Path}}
+		return []CallShare{share}
 	case selected.cluster != "" && selected.cluster != intent.OtherClustersFirst:
 		share.Clusters = [][]intent.Path{{intent.ParseClusterName(selected.cluster)}}
 		return []CallShare{share}

@@ -87,6 +87,8 @@ func reachableDestinations(p *service, caller callerLocation, version *routing.V
 	switch {
 	case isKubernetesHost && cluster == "", p.IsLocal && isOwn && (isKubernetesHost || local == 0 || !p.usesCalledAddress()):
 		return []Destination{{Host: p.KubernetesHost, Subset: naming.Subset(version, ""), Weight: 1}}
+	case p.IsLocal && isOwn && caller.reachesOtherClusters:
+		return []Destination{{Host: memberHost(p.Name, p.Namespace), Subset: naming.Subset(version, ""), Weight: 1}}
 	case remote == 0 && !(p.IsLocal && (isOwn || cluster == "")):
 		return nil
 	case isKubernetesHost:

@@ -116,7 +116,7 @@ func canRetainServer(st *state.State, pods intent.AppPods, cluster *intent.Objec
 		}
 		for client := range st.List(intent.KindClient, svc.Path) {
 			if _, runsHere := slices.BinarySearch(st.ClientClusters(client), cluster.Path); runsHere && slices.Contains(st.ClientNamespaces(client), gateway.Namespace) {
-				return false // the global name can't mean two things in one namespace
+				return false // the Kubernetes name can't mean two things in one namespace
 			}
 		}
 		hasScope = hasScope || len(st.Visibility(svc).ServersFor(cluster.Path)) > 0

@@ -17,13 +17,13 @@ import (
 // - If calls stay on this cluster, routes lead to the Kubernetes name. Calls that no route matches go to the ClusterIP.
 // - If both apply, the endpoints are the gateways, and [Entry.Aggregates] put the Kubernetes name before them.
 type Entry struct {
-	Host         string      // the global name, except for gateways and instances
+	Host         string      // the global name, except for gateways, members and instances
 	Namespace    string      // of the ServiceEntries
 	VisibleTo    string      // the namespace that sees them, in which the other objects for the host are
-	HasPods      bool        // the local endpoint is in the ServiceEntry
-	SelectsPods  bool        // that endpoint is the pods with the app's labels, and not the ClusterIP
+	SelectsPods  bool        // its only endpoint is the pods with the app's labels, and not the ClusterIP
 	IsForGateway bool        // it is for the east-west gateway
 	IsForIngress bool        // it is for ingress gateways, see [findIngressEntries]
+	IsMember     bool        // it is the local member of aggregates, see [planMemberEntries]
 	Instance     intent.Path // the cluster, if the entry belongs to an [Instance]
 	Endpoints    []Endpoint
 	Clients      []intent.Path // that need it
@@ -50,9 +50,8 @@ func newEntry(p *service, namespace string, endpoints []Endpoint) Entry {
 		e.Endpoints = slices.Clone(endpoints)
 		e.Endpoints[0].Locality = ""
 	}
-	e.HasPods = hasLocalEndpoint(endpoints) && (len(endpoints) == 1 || p.usesCalledAddress())
 	// Sidecars have no list of endpoints for the Kubernetes name of such a service.
-	if e.HasPods && (p.IsHeadless || p.usesCalledAddress() && selectsVersions(p)) {
+	if !e.CrossesClusters() && (p.IsHeadless || p.usesCalledAddress() && selectsVersions(p)) {
 		e.SelectsPods, e.Namespace = true, p.Namespace
 	}
 	return e
@@ -95,6 +94,32 @@ func planGatewayEntries(p *service) (out []Entry) {
 		out = append(out, e)
 	}
 	return out
+}
+
+// planMemberEntries returns the entries that replace the Kubernetes name in aggregates, if sidecars have no endpoints
+// for that name. A subset of the global name would not do: when a subset of a DNS entry loses its last endpoint,
+// istiod doesn't tell the proxies.
+func planMemberEntries(p *service) (out []Entry) {
+	for _, parent := range slices.Concat(p.Entries, p.IngressEntries) {
+		isPlanned := slices.ContainsFunc(out, func(e Entry) bool { return e.VisibleTo == parent.VisibleTo })
+		if isPlanned || !p.usesCalledAddress() || !parent.HasPodsAndGateways() {
+			continue
+		}
+		e := newEntry(p, parent.VisibleTo, parent.Endpoints[:1])
+		e.Host, e.IsMember, e.Clients = memberHost(p.Name, p.Namespace), true, parent.Clients
+		e.TLSMode, e.LoadBalancing = parent.TLSMode, parent.LoadBalancing
+		for _, selector := range subsetSelectors(p) {
+			e.Subsets = append(e.Subsets, podSubset(selector.on("")))
+		}
+		e.Subsets = uniqueSubsets(e.Subsets)
+		out = append(out, e)
+	}
+	return out
+}
+
+// memberHost returns the host of a service's [planMemberEntries].
+func memberHost(name, namespace string) string {
+	return name + "." + namespace + "." + naming.PodsDomain
 }
 
 // gatewayHosts returns the hosts for which the east-west gateway of this cluster accepts calls.
@@ -202,7 +227,7 @@ func (e *Entry) HasPodsAndGateways() bool { return hasLocalEndpoint(e.Endpoints)
 // NeedsDNS reports whether proxies must resolve the endpoints. An aggregate needs this too, even for IP addresses,
 // because a patch can't remove the EDS settings of a cluster.
 func (e *Entry) NeedsDNS() bool {
-	return e.HasPods && !e.SelectsPods || e.HasPodsAndGateways() || hasGatewayHostName(e.Endpoints)
+	return hasLocalEndpoint(e.Endpoints) && !e.SelectsPods || hasGatewayHostName(e.Endpoints)
 }
 
 // AddressWeights returns the weight of each address of each endpoint, so that an endpoint

@@ -30,7 +30,7 @@ func entryLocation(p *service, e *Entry) callerLocation {
 // usesCalledAddress reports whether proxies send calls for the Kubernetes name to the address that
 // the app has called. They must not be routed from one name to the other then.
 func (p *service) usesCalledAddress() bool {
-	return p.IsHeadless || p.LoadBalancing != nil && p.LoadBalancing.Type == "PASSTHROUGH"
+	return p.IsHeadless || p.isPassthrough()
 }
 
 // hasOwnVirtualService reports whether an Istio resource routes the service's calls on this

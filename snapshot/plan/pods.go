@@ -127,3 +127,15 @@ func (pods *Pods) restrict(action intent.Action, op Operation) (Operation, bool)
 	}
 	return op, true
 }
+
+// hasAddressClient reports whether any service of the pods has a client with cidrs.
+func (p *service) hasAddressClient() bool {
+	for _, in := range p.podServices() {
+		for o := range p.state.List(intent.KindClient, in.Path) {
+			if len(o.ClientSpec().CIDRs) > 0 {
+				return true
+			}
+		}
+	}
+	return false
+}

@@ -29,6 +29,8 @@ type Service struct {
 	IsHeadless bool
 	IsHTTP     bool // it has an HTTP port
 
+	AdmitsAddresses bool // a service of its pods on this cluster has a client with cidrs
+
 	TLSMode           string // of calls inside a cluster, as in [intent.Management]
 	LoadBalancing     *routing.LoadBalancing
 	CircuitBreaking   *routing.CircuitBreaking
@@ -41,6 +43,7 @@ type Service struct {
 	Endpoints       []Endpoint        // where their calls can go: this cluster first, then in path order
 	Entries         []Entry           // for the global name
 	IngressEntries  []Entry           // by which ingress gateways reach other clusters, too
+	MemberEntries   []Entry           // for aggregates that can't contain the Kubernetes name
 	GatewayEntries  []Entry           // for the hosts of the east-west gateway that no Kubernetes Service has
 	Instances       []Instance        // that callers reach by per-cluster names
 	EastWestGateway *intent.Gateway   // through which sidecars on other clusters call it here, or nil
@@ -50,6 +53,22 @@ type Service struct {
 	Routes       *RouteTable // of the Kubernetes name, for sidecars where the service runs; it may be nil
 
 	Ambient Ambient
+}
+
+// HasServiceInAggregate reports whether the Kubernetes name is a member of an [Aggregate].
+func (s *Service) HasServiceInAggregate() bool {
+	return len(s.MemberEntries) == 0 && slices.ContainsFunc(slices.Concat(s.Entries, s.IngressEntries), func(e Entry) bool { return len(e.Aggregates) > 0 })
+}
+
+// NeedsGatewayRule reports whether the east-west gateway needs a separate DestinationRule for the Kubernetes name.
+// A subset can't override PASSTHROUGH load balancing, with which the gateway would have no endpoints.
+func (s *Service) NeedsGatewayRule() bool {
+	usesService := s.EastWestGateway != nil && s.GatewayHost == s.KubernetesHost
+	return usesService && s.isPassthrough() && s.EastWestGateway.Namespace != s.Namespace
+}
+
+func (s *Service) isPassthrough() bool {
+	return s.LoadBalancing != nil && s.LoadBalancing.Type == "PASSTHROUGH"
 }
 
 // HasKubernetesHost reports whether the global name is the Kubernetes host name. Then
@@ -217,9 +236,10 @@ func planRoutes(p *service, out *report) {
 		for i := range p.IngressEntries {
 			planEntry(p, &p.IngressEntries[i], out)
 		}
-		p.Instances = planInstances(p, out)
+		p.MemberEntries, p.Instances = planMemberEntries(p), planInstances(p, out)
 		if p.IsLocal {
 			p.Subsets, p.Routes = serviceSubsets(p), kubernetesHostRoutes(p, out)
+			p.AdmitsAddresses = p.hasAddressClient()
 		}
 	}
 }
@@ -260,6 +280,9 @@ func findEastWestGateway(p *service, out *report) {
 	if p.EastWestGateway = p.clusterSpec.Gateway(intent.EastWest); p.EastWestGateway == nil {
 		out.problem(p.intent.Path, "this cluster has no east-west gateway, so clients on other clusters can't reach the service here: add one to the cluster's gateways")
 		return
+	}
+	if p.isPassthrough() && p.EastWestGateway.Namespace == p.Namespace {
+		out.problem(p.intent.Path, "clients on other clusters can't reach it, because PASSTHROUGH load balancing also applies to the east-west gateway in namespace %s: move the service to another namespace", p.Namespace)
 	}
 	p.retained = findRetainedNames(p.state, p.intent, p.state.DrainingRoutes(p.intent))
 }
@@ -329,8 +352,8 @@ func namesake(st *state.State, svc, cluster *intent.Object) intent.Path {
 //
 // The global name leads to any instance.
 //
-// Clients can't call a particular instance on another cluster. The SNI of *.{global name}
-// would be outbound_.{port}_._.*.{global name}. Envoy refuses a filter chain with a
+// Clients can't call a particular instance on another cluster. The SNI of *.{host}
+// would be outbound_.{port}_.{subset}_.*.{host}. Envoy refuses a filter chain with a
 // wildcard in the middle, and with it the whole listener and every other service on it.
 // An entry for each instance would need to know how many there are.
 

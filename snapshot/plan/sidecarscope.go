@@ -93,6 +93,9 @@ func (s *sidecarHosts) addService(svc *intent.Object) {
 		if ServedPlane(s.state, svc, s.cluster) == intent.Ambient {
 			s.add(namespace, "*") // for the Services of its versions
 		}
+		if len(servers) > 1 {
+			s.add("*", memberHost(spec.ServiceName, namespace))
+		}
 		if host != kubernetesHost {
 			s.add("*", host) // its entry may be in another namespace, see [Entry]
 		}

@@ -1,7 +1,6 @@
 package plan
 
 import (
-	"maps"
 	"slices"
 	"strings"
 
@@ -17,6 +16,7 @@ type Subset struct {
 	Cluster string            // selects the gateway of provider/cluster
 
 	IsForGateway  bool   // the east-west gateway uses it for calls from other clusters
+	IsMutual      bool   // it uses mutual TLS, although its host does not
 	GatewaySubset string // if the endpoints are gateways: the subset that callers ask them for
 }
 
@@ -74,11 +74,33 @@ func uniqueSubsets(subsets []Subset) []Subset {
 func serviceSubsets(p *service) (out []Subset) {
 	for _, selector := range subsetSelectors(p) {
 		out = append(out, podSubset(selector.on("")))
+		if p.HasServiceInAggregate() {
+			out = append(out, memberSubset(p, selector))
+		}
 	}
 	if p.EastWestGateway != nil && p.GatewayHost == p.KubernetesHost {
 		out = append(out, gatewaySubsets(p)...)
 	}
 	return uniqueSubsets(out)
+}
+
+// localMember returns the member of an [Aggregate] that leads to a selector's version on this cluster.
+func localMember(p *service, selector subsetSelector) Destination {
+	if p.usesCalledAddress() {
+		return Destination{Host: memberHost(p.Name, p.Namespace), Subset: selector.on("").name()}
+	}
+	return Destination{Host: p.KubernetesHost, Subset: memberSubset(p, selector).Name}
+}
+
+// memberSubset returns the subset of the Kubernetes name that an [Aggregate] uses for a selector's version. Calls that
+// can fail over always use mutual TLS, so that they have the same identity on every cluster.
+func memberSubset(p *service, selector subsetSelector) Subset {
+	if p.TLSMode == intent.TLSMutual {
+		return podSubset(selector.on(""))
+	}
+	s := podSubset(selector.on(p.cluster.Path.ClusterName()))
+	s.IsMutual = true
+	return s
 }
 
 // gatewaySubsets returns the subsets that other clusters may ask the east-west gateway for. They are separate from
@@ -115,18 +137,14 @@ func planSubsets(p *service, e *Entry) {
 // addSubset adds a subset to an entry, and returns it as a destination. A gateway has no version labels:
 // it learns the version from the server name.
 func addSubset(p *service, e *Entry, selector subsetSelector) Destination {
-	own := p.cluster.Path.ClusterName()
 	s := Subset{Name: selector.name(), GatewaySubset: selector.on(intent.OtherClusters).name()}
 	switch {
-	case selector.cluster == own && !e.HasPods:
-		return Destination{Host: p.KubernetesHost, Subset: selector.on("").name()}
-	case selector.cluster == own, !e.CrossesClusters():
-		s = Subset{Name: s.Name, Labels: maps.Clone(p.Pods.Labels)}
-		maps.Copy(s.Labels, podSubset(selector).Labels)
+	case !e.CrossesClusters():
+		s = podSubset(selector)
 	case strings.Contains(selector.cluster, "/"):
 		s.Cluster = selector.cluster
 	case selector.cluster != intent.OtherClusters && e.HasPodsAndGateways():
-		members := []Destination{addSubset(p, e, selector.on(own)), addSubset(p, e, selector.on(intent.OtherClusters))}
+		members := []Destination{localMember(p, selector), addSubset(p, e, selector.on(intent.OtherClusters))}
 		if selector.cluster == intent.OtherClustersFirst {
 			slices.Reverse(members)
 		}

@@ -166,12 +166,18 @@ func (c *serviceCalls) addRawRoutes(way *response.Way, r *plan.CallerRoutes, fro
 	}
 	hasRules := len(plan.RoutingRules(c.state, c.state.IntentsOfService(c.service))) > 0
 	uses := []hostUse{{host: host, ruleNamespace: ruleNamespace(host), hasOwnRoutes: hasRules && host != r.OwnHost && !from.isGateway}}
+	addDestination := func(host string) {
+		if !slices.ContainsFunc(uses, func(u hostUse) bool { return u.host == host }) {
+			uses = append(uses, hostUse{host: host, ruleNamespace: ruleNamespace(host), isDestination: true})
+		}
+	}
 	for _, route := range routes {
 		for _, share := range route.Shares {
-			if !slices.ContainsFunc(uses, func(u hostUse) bool { return u.host == share.Host }) {
-				uses = append(uses, hostUse{host: share.Host, ruleNamespace: ruleNamespace(share.Host), isDestination: true})
-			}
+			addDestination(share.Host)
 		}
+	}
+	if r.HasServiceInAggregate() {
+		addDestination(r.OwnHost)
 	}
 	for _, use := range uses {
 		addUnevaluated(way, c.unevaluatedForHost(from, use)...)
@@ -400,7 +406,8 @@ func (c *serviceCalls) unevaluatedAtEastWestGateway(cluster intent.Path) []respo
 		return nil
 	}
 	p := gatewayPods(cluster, g)
-	return append(c.unevaluatedAtProxy(p, true), c.unevaluatedForHost(p, hostUse{host: c.state.Host(c.service), ruleNamespace: g.Namespace, isDestination: true})...)
+	use := hostUse{host: c.state.GatewayHost(c.service), ruleNamespace: c.state.Namespace(c.service.Path), isDestination: true}
+	return append(c.unevaluatedAtProxy(p, true), c.unevaluatedForHost(p, use)...)
 }
 
 func clusterSpec(st *state.State, cluster intent.Path) *intent.ClusterSpec {

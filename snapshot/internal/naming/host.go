@@ -4,6 +4,7 @@ import "strings"
 
 // The domains of hosts that only proxies know.
 const (
+	PodsDomain    = "pods.meshwright"    // of the local pods of a service, for failover that can't use the Kubernetes name
 	IngressDomain = "ingress.meshwright" // of a service for ingress gateways that reach other clusters
 	EgressDomain  = "egress.meshwright"  // of an external service at the egress gateway
 )
