@@ -205,7 +205,7 @@ func (c *callChecks) reportSettings(e *checks, errs map[string]*response.Cluster
 	}
 }
 
-// examineService checks the service's pods, and its Kubernetes Service if the call passes that.
+// examineService checks the service's pods and its Kubernetes Service.
 func (c *callChecks) examineService() {
 	e, group, services := c.server, c.State.Get(c.Service.Path.Group()), c.State.IntentsOfService(c.Service)
 	if group == nil || len(services) == 0 { // the service was deleted, or only a rollout has it
@@ -224,13 +224,10 @@ func (c *callChecks) examineService() {
 	c.report(e, errs[checkServiceAccount], response.HopTLS, response.CauseServiceAccount, all(pods, func(p intent.PodFacts) bool { return p.ServiceAccount != w.account }))
 	c.report(e, errs[checkPortName], response.HopRoute, response.CauseWrongPort, false)
 
-	// The global name leads straight to the pods if the intents have their ports. A routing rule may choose pods, too.
-	spec := intent.MergeServiceSpecs(services)
-	selectsPods := spec.HasSidecar() && (spec.Headless || all(spec.AllPorts(), func(p intent.ServicePort) bool { return p.TargetPort != 0 }))
-	if selectsPods && c.isRemote && e.apps[0].dataPlane == intent.Sidecar {
-		return
-	}
-	isNeeded := !selectsPods && len(plan.RoutingRules(c.State, services)) == 0
+	// Calls to headless services, ambient pods and versions may bypass the Service. See docs/design/routing.md.
+	isLocalHeadless := !c.isRemote && intent.MergeServiceSpecs(services).Headless
+	isAmbient := plan.ServedPlane(c.State, c.Service, c.State.Get(e.cluster)).HasZtunnel()
+	isNeeded := !isLocalHeadless && !isAmbient && len(plan.RoutingRules(c.State, services)) == 0
 	c.report(e, errs[checkService], response.HopRoute, response.CauseNoKubernetesService, isNeeded)
 	c.report(e, errs[checkTargetPort], response.HopRoute, response.CauseWrongPort, false)
 	c.keepWarning(e, checkTargetPort)

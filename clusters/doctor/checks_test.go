@@ -218,9 +218,7 @@ func TestFindings(t *testing.T) {
 		}, func(*facts) {}},
 
 		{"no Service", nil, func(f *facts) { f.service.Service = nil }},
-		{"no Service, and no target port in the intent", noTargetPort, func(f *facts) { f.service.Service = nil }},
 		{"no Service for a local client", local, func(f *facts) { f.service.Service = nil }},
-		{"a Service with other pods, and no target port in the intent", noTargetPort, func(f *facts) { f.service.Service.HasOtherPods = true }},
 		{"a Service that misses the pods", nil, func(f *facts) { f.service.Service.MissesPods = true }},
 		{"a Service with other pods", nil, func(f *facts) { f.service.Service.HasOtherPods = true }},
 		{"a Service without the port", nil, func(f *facts) { f.service.Service.Ports[0].Port = 80 }},

@@ -125,7 +125,7 @@ func (e *checks) checkPort(w workload, service string, want intent.ServicePort, 
 			"Port %d of Service %s leads to port %d of the pods, and the intent has no targetPort, so a policy for that port refuses its callers.", want.Port, service, got.TargetPorts[i])
 	default:
 		e.add(response.LevelError, checkTargetPort, w.path, correctTarget,
-			"Port %d of Service %s leads to port %d of the pods, and the intent says %d, so routes and policies have the wrong port.", want.Port, service, got.TargetPorts[i], want.TargetPort)
+			"Port %d of Service %s leads to port %d of the pods, and the intent says %d, so policies have the wrong port.", want.Port, service, got.TargetPorts[i], want.TargetPort)
 	}
 	if !w.isInMesh {
 		return
