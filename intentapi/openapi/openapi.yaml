@@ -1354,7 +1354,8 @@ components:
               $ref: '#/components/schemas/Duration'
               description: >-
                 The time after which the proxies of callers close a connection without calls or, on a port without
-                HTTP, without data. The default is 1h.
+                HTTP, without data. The default is 1h. If a service with HTTP ports is called from other clusters, a shorter
+                time may not apply to TCP connections inside its own cluster.
         authorization:
           type: string
           enum: [clients, audit, open]
@@ -1429,7 +1430,7 @@ components:
         maxConnections: { type: integer, minimum: 0, description: 'The largest number of HTTP/1.1 or TCP connections from one caller to the service.' }
         connectTimeout:
           $ref: '#/components/schemas/Duration'
-          description: The default is 10s, or 2s for callers that can fail over to another cluster.
+          description: The default is 10s, or 2s for calls that can go to another cluster.
         http1MaxPendingRequests: { type: integer, minimum: 0, description: 'The largest number of one caller''s requests that wait for a connection. Further requests get a 503.' }
         http2MaxRequests: { type: integer, minimum: 0, description: 'The largest number of one caller''s requests that are in progress, in any version of HTTP.' }
         maxRequestsPerConnection: { type: integer, minimum: 0, description: 'The number of requests after which a caller closes a connection. The default is no limit.' }
@@ -1439,7 +1440,7 @@ components:
           description: >-
             The number of consecutive 5xx responses that eject an endpoint. The default is 5 if all endpoints are pods.
             Otherwise an endpoint may stand for a whole cluster, and is by default ejected after 5 gateway errors: 502,
-            503 or 504. Callers that can fail over also eject an endpoint after 2 failed connections in a row.
+            503 or 504. Callers that can reach other clusters also eject an endpoint after 2 failed connections in a row.
         interval: { $ref: '#/components/schemas/Duration', description: 'The time between two checks for endpoints to eject or to bring back, such as 10s.' }
         baseEjectionTime: { $ref: '#/components/schemas/Duration', description: 'How long an endpoint stays ejected the first time, such as 30s. Repeated ejections last longer.' }
         maxEjectionPercent: { type: integer, minimum: 0, maximum: 100, description: 'The largest share of the endpoints that can be ejected at the same time.' }
@@ -1448,8 +1449,8 @@ components:
       additionalProperties: false
       description: >-
         Proxies probe a connection that has been silent for time, and close it after the given number of unanswered
-        probes. Calls between clusters always have keepalive. The defaults are 30s, 10s and 3, or 4s, 1s and 3 for callers
-        that can fail over to another cluster. These callers also close a connection whose peer has taken no data for
+        probes. Calls between clusters always have keepalive. The defaults are 15s, 5s and 3.
+        Between clusters, callers also close a connection whose peer has taken no data for
         time plus probes times interval. Durations are whole seconds from 1s to 1h.
       properties:
         time: { $ref: '#/components/schemas/Duration', description: 'How long a connection is silent before the first probe, such as 30s.' }
@@ -1459,7 +1460,7 @@ components:
       type: object
       additionalProperties: false
       properties:
-        mode: { type: string, enum: [local-first, weighted, none], description: 'With local-first, callers use the nearest instance and fail over to the others. With weighted, they follow `weights`. With none, distance does not count.' }
+        mode: { type: string, enum: [local-first, weighted, none], description: 'With local-first, callers use the nearest instance and fail over to the others. With weighted, they follow `weights`. With none, all clusters get equal shares.' }
         failover:
           type: array
           description: 'The region to which the callers of each region fail over first.'
@@ -1593,10 +1594,10 @@ components:
       required: [labels]
       additionalProperties: false
       description: >-
-        A version of the service: the pods that have these labels and those of the service. Meshwright does
+        A version of the service: the pods of its Kubernetes Service that have these labels. Meshwright does
         not know on which clusters such pods run. Calls to a version are distributed and fail over like all calls of
-        the service. Behind an east-west gateway, Envoy selects the pods itself, so targetPort is required if the
-        Kubernetes service has another port than its pods.
+        the service. If the Service maps its ports, versions need targetPort only with ambient pods, with PASSTHROUGH
+        load balancing, or on a cluster with its own clusterDomain.
       properties:
         labels: { $ref: '#/components/schemas/Labels', description: 'The labels of the version''s pods, such as `version: v2`. There must be at least one.' }
     HeaderChange:
