@@ -28,6 +28,8 @@ spec: {app: catalog, appLabel: app=%[1]s, serviceName: %[1]s, port: 8000, protoc
 		kind, body := meshwright.Raw(t, "edge/shop-1", serviceManifest(name, protocol, 8000))
 		h.Put(t, shopIntents+"/istio-resources/"+kind, body)
 	}
+	kind, body := meshwright.Raw(t, "edge/shop-1", serviceManifest("catalog", "HTTP", 8080))
+	h.Put(t, shopIntents+"/istio-resources/"+kind, body)
 	i := istiod.Start(t, istiod.Config{ConfigSource: h.XDSAddr(2)})
 	waitForBundle(t, h, i, "edge/shop-1")
 	taken := func(name string) *proxy.Config {
@@ -40,7 +42,7 @@ spec: {app: catalog, appLabel: app=%[1]s, serviceName: %[1]s, port: 8000, protoc
 		return got
 	}
 	wait.Until(t, "the gateways to listen", func() error {
-		const sni = "outbound_.8080_._.catalog.shop.mesh.internal"
+		const sni = "outbound_.8080_.remote_.catalog.shop.svc.cluster.local"
 		if got := taken("eastwestgateway").FilterChainServerNames(15443); !slices.Contains(got, sni) {
 			return fmt.Errorf("at port 15443 the east-west gateway accepts %q, but not %s", got, sni)
 		}

@@ -74,6 +74,8 @@ func TestAgentWithoutReadBack(t *testing.T) {
 	t.Parallel()
 	const reservedPort = 8666
 	h, r := startShopAgent(t)
+	placeApps(t, h, map[string]string{"checkout": edge1}) // Only a cluster with a client has a ServiceEntry to reject.
+	h.Put(t, catalog+"/clients/checkout", "{metadata: {name: checkout}, spec: {app: checkout, appLabel: app=checkout, namespaces: [], cidrs: []}}")
 	waitForShopState(t, h, "Unverified", noIstiod)
 	edge := &meshwright.Edge{Authority: "agent", Addrs: []string{r.XDSAddr()}, ReservedPort: reservedPort}
 	edge.Connect(t)

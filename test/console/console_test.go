@@ -39,9 +39,9 @@ func TestMendEdge(t *testing.T) {
 	p.checkAccessibility("fleet")
 
 	node.Put(t, catalog, fmt.Sprintf(`{metadata: {name: catalog}, spec: {app: catalog, appLabel: app=catalog, serviceName: catalog, port: %d, protocol: HTTP}}`, reservedPort))
-	p.see("2 of 2 edges need attention")
+	p.see("1 of 2 edges needs attention")
 	p.see("port 8666 is reserved on this cluster")
-	p.click("edge/shop-1")
+	p.click("edge/shop-2")
 	p.see("Istiod rejects the current ServiceEntry objects")
 	p.checkAccessibility("edge")
 	p.click("service catalog")

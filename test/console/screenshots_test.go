@@ -48,8 +48,8 @@ func TestScreenshots(t *testing.T) {
 		`{"description":"Access logs in all shops","waves":[{"clusters":["edge/shop-0001","edge/shop-0002"]},{"clusters":["edge/shop-0003","edge/shop-0004","edge/shop-0005","edge/shop-0006","edge/shop-0007"]},{"percent":9}]}`)
 	b := browser(t)
 	for _, shot := range []struct{ name, path, text string }{
-		{"fleet", "/ui/", "2 reject configuration"},
-		{"edge", "/ui/edges/edge/shop-1", "Istiod rejects"},
+		{"fleet", "/ui/", "1 rejects configuration"},
+		{"edge", "/ui/edges/edge/shop-2", "Istiod rejects"},
 		{"services", "/ui/services", "frontend calls"},
 		{"rollout", "/ui/rollouts/" + path.Base(rollout), "4 in sync"},
 		{"activity", "/ui/activity", "Leader"},

@@ -26,7 +26,7 @@ type Echo struct {
 }
 
 // EchoServer answers HTTP/1.1 and HTTP/2 with an [Echo]. The query ?status=500 sets the status, and
-// ?sleep=2s delays the response.
+// ?sleep=2s delays reading the body and responding.
 type EchoServer struct {
 	name string
 
@@ -57,6 +57,10 @@ func (s *EchoServer) answer(w http.ResponseWriter, r *http.Request) {
 		case <-time.After(delay):
 		case <-r.Context().Done():
 		}
+	}
+	if _, err := io.Copy(io.Discard, r.Body); err != nil {
+		http.Error(w, err.Error(), http.StatusBadRequest)
+		return
 	}
 	if status, err := strconv.Atoi(r.FormValue("status")); err == nil {
 		w.WriteHeader(status)

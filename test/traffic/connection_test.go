@@ -2,6 +2,7 @@ package traffic
 
 import (
 	"bufio"
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -166,5 +167,31 @@ func TestDrain(t *testing.T) {
 	toStock.awaitEnd(t)
 	if err := toLedger.call(); err != nil {
 		t.Errorf("the connection to the other service has ended, too: %v", err)
+	}
+}
+
+// TestSlowReader sends 60 MB to a server that reads nothing for 20 s, like a database that waits for a lock.
+// The caller could fail over to a second cluster, but must keep the connection.
+func TestSlowReader(t *testing.T) {
+	skipSlowTest(t)
+	t.Parallel()
+	m := mesh.Shared(t)
+	a, b := m.Cluster(t, "a"), m.Cluster(t, "b")
+	m.Cluster(t, "c")
+	b.Service(t, "db", servicePort("tcp", 5432, 8080))
+	db, web := b.Pod(t, mesh.PodConfig{App: "db"}), a.Pod(t, mesh.PodConfig{App: "web"})
+	m.Apply(t, groupDoc("", "db b c", "web a")+serviceDoc("db", "db", "port: 5432, protocol: TCP")+clientDoc("db", "web"))
+	url := mesh.Expand(t, "http://db.${NS}.mesh.internal:5432")
+	awaitServers(t, callsFrom(t, web.Host, url), db)
+
+	client := web.Client()
+	client.Timeout = 2 * time.Minute
+	resp, err := client.Post(url+"?sleep=20s", "application/octet-stream", bytes.NewReader(make([]byte, 60<<20)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer resp.Body.Close()
+	if resp.StatusCode != http.StatusOK {
+		t.Errorf("the upload got %s", resp.Status)
 	}
 }

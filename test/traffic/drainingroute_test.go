@@ -29,8 +29,7 @@ func TestOfflineCaller(t *testing.T) {
 	m.Apply(t, placeOn("a")+serviceDoc("catalog", "catalog", "port: 80, targetPort: 8080, protocol: HTTP")+
 		clientDoc("catalog", "frontend")+clientDoc("catalog", "batch")+split(0))
 
-	const host = "catalog.${NS}.mesh.internal"
-	const call = "POST http://" + host
+	const call = "POST http://catalog.${NS}.mesh.internal"
 	expectCases(t, []callCase{{online, call, 200}, {offline, call, 200}, {batch, call, 200}})
 	mesh.Await(t, "the plan to name the cluster that it waits for", func() error {
 		if out := m.Apply(t, split(100), "--dry-run"); !strings.Contains(out, "subset version-v1 until the change is confirmed by edge/c,") {
@@ -66,7 +65,7 @@ func TestOfflineCaller(t *testing.T) {
 	c.Run(t, "iptables "+fmt.Sprintf(toHub, "D", m.HubIP))
 	load.awaitAnswers(t, []*mesh.Pod{moved})
 	mesh.Await(t, "the gateways to drop the old routes", func() error {
-		for cluster, route := range map[*mesh.Cluster]string{a: "_." + host, b: "_.version-v1_." + host} {
+		for cluster, route := range map[*mesh.Cluster]string{a: "_.catalog.${NS}.svc.cluster.local", b: "_.version-v1-"} {
 			if strings.Contains(cluster.Gateway(t, "eastwest").Admin(t, "config_dump?resource=dynamic_listeners"), mesh.Expand(t, route)) {
 				return fmt.Errorf("that of %s has %s", cluster.Name, route)
 			}

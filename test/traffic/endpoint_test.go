@@ -70,13 +70,6 @@ func TestReadyPods(t *testing.T) {
 	host := mesh.Expand(t, "cart.${NS}.mesh.internal")
 	url := "http://" + host
 
-	// The gateway has looked for the Service in vain. With Istio's default it would look again after a minute.
-	mesh.Await(t, "the gateway to know the service", func() error {
-		if !strings.Contains(a.Gateway(t, "eastwest").Admin(t, "clusters"), host) {
-			return errors.New("it has no cluster for it")
-		}
-		return nil
-	})
 	far.Expect(t, http.StatusServiceUnavailable, "GET", url)
 	a.Service(t, "cart", mesh.Port{Name: "http", Port: 80, TargetPort: 8080}, mesh.Port{Name: "tcp", Port: 90, TargetPort: 9090})
 	created := time.Now()
@@ -146,4 +139,70 @@ func checkAffinity(from *mesh.Pod, url string) error {
 		return fmt.Errorf("all users reach %v", pods)
 	}
 	return nil
+}
+
+// TestBlueGreen checks that only the pods that the Kubernetes Service selects receive calls, and that
+// a change of its selector needs no write. Cluster a runs the service alone at first, and then together with c.
+func TestBlueGreen(t *testing.T) {
+	t.Parallel()
+	m := mesh.Shared(t)
+	a, b := m.Cluster(t, "a"), m.Cluster(t, "b")
+	m.Cluster(t, "c")
+	start := func(color string) *mesh.Pod {
+		return a.Pod(t, mesh.PodConfig{App: "catalog", Labels: map[string]string{"color": color}})
+	}
+	promote := func(pod *mesh.Pod) {
+		a.Apply(t, `{apiVersion: v1, kind: Service, metadata: {name: catalog, namespace: "${NS}"}, spec: {selector: {app: catalog, color: `+pod.Labels["color"]+`},
+  ports: [{name: http, port: 80, targetPort: 8080}, {name: tcp, port: 90, targetPort: 9090}]}}`)
+	}
+	active, preview := start("blue"), start("green")
+	promote(active)
+	callers := []*mesh.Pod{a.Pod(t, mesh.PodConfig{App: "web"}), b.Pod(t, mesh.PodConfig{App: "web"})}
+	awaitActive := func(path string) {
+		for _, from := range callers {
+			for _, domain := range bothNames {
+				awaitServers(t, callsFrom(t, from.Host, "http://catalog"+domain+path, "http://catalog"+domain+":90"+path), active)
+			}
+		}
+	}
+
+	for _, placement := range []string{"catalog a", "catalog a c"} {
+		m.Apply(t, groupDoc("", placement, "web a b")+clientDoc("catalog", "web")+
+			serviceDoc("catalog", "catalog", "port: 80, targetPort: 8080, protocol: HTTP, ports: [{port: 90, targetPort: 9090, protocol: TCP}], scope: fleet"))
+		path := "/" + active.Name
+		awaitActive(path)
+		if got := preview.Received(path); len(got) > 0 {
+			t.Errorf("with %q, the preview pod received %d calls", placement, len(got))
+		}
+
+		active, preview = preview, active
+		promote(active)
+		awaitActive("/")
+	}
+}
+
+// TestUnreadyBehindGateway checks that HTTP calls from another cluster leave a pod that is no longer ready,
+// although the gateway has assigned the caller's connection to that pod.
+func TestUnreadyBehindGateway(t *testing.T) {
+	skipSlowTest(t)
+	t.Parallel()
+	m := mesh.Shared(t)
+	a, b := m.Cluster(t, "a"), m.Cluster(t, "b")
+	a.Service(t, "catalog")
+	first, web := a.Pod(t, mesh.PodConfig{App: "catalog"}), b.Pod(t, mesh.PodConfig{App: "web"})
+	m.Apply(t, groupDoc("", "catalog a", "web b")+serviceDoc("catalog", "catalog", "port: 8080, protocol: HTTP")+clientDoc("catalog", "web"))
+	calls := callsFrom(t, web.Host, "http://catalog.${NS}.mesh.internal:8080")
+	awaitServers(t, calls, first)
+
+	second := a.Pod(t, mesh.PodConfig{App: "catalog"})
+	first.SetReady(t, false)
+	awaitServers(t, calls, second)
+}
+
+// skipSlowTest skips a test that waits for a proxy's timer in a run with -short.
+func skipSlowTest(t *testing.T) {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("this test waits for a timeout: make test-traffic runs it")
+	}
 }

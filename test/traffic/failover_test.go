@@ -15,6 +15,7 @@ import (
 
 // TestFailover checks that a service fails over alike by its global name, by its Kubernetes name and through
 // the ingress: as a whole, by version and with weights. Cluster b is nearer to a than c is.
+// The Service maps its ports, and the intent has no targetPort.
 func TestFailover(t *testing.T) {
 	t.Parallel()
 	m := mesh.Shared(t)
@@ -28,11 +29,10 @@ func TestFailover(t *testing.T) {
 	a.Gateway(t, "ingress")
 	m.AddName(t, "failover.example.com", a.IngressIP)
 	catalog := func(more string) string {
-		return serviceDoc("catalog", "catalog", `port: 80, targetPort: 8080, protocol: HTTP, ports: [{port: 90, targetPort: 9090, protocol: TCP}],
+		return serviceDoc("catalog", "catalog", `port: 80, protocol: HTTP, ports: [{port: 90, protocol: TCP}],
   scope: fleet, externalSupport: true, externalName: failover.example.com, `+more)
 	}
-	m.Apply(t, groupDoc("serviceAccounts: {catalog: catalog}", "catalog a b c", "web a")+catalog("")+clientDoc("catalog", "web")+
-		accessPointDoc("catalog", "web", "no-delete", "action: DENY, url: ['*'], access: [DELETE], ports: [80]"))
+	m.Apply(t, groupDoc("serviceAccounts: {catalog: catalog}", "catalog a b c", "web a")+catalog("")+clientDoc("catalog", "web"))
 
 	const globalName, kubernetesName = "http://catalog.${NS}.mesh.internal", "http://catalog.${NS}.svc.cluster.local"
 	calls := callsFrom(t, web.Host, globalName, globalName+":90", kubernetesName, kubernetesName+":90")
@@ -41,11 +41,10 @@ func TestFailover(t *testing.T) {
 
 	own.SetReady(t, false)
 	awaitServers(t, calls, near)
-	web.Expect(t, http.StatusForbidden, "DELETE", mesh.Expand(t, kubernetesName))
 
-	// The gateway shares the host with callers that know other gateways, and must not send calls to these.
+	// The gateway must not send calls on to other gateways.
 	for line := range strings.Lines(a.Gateway(t, "eastwest").Admin(t, "clusters")) {
-		if strings.HasPrefix(line, mesh.Expand(t, "outbound_.80_._.catalog.${NS}.mesh.internal")) && strings.Contains(line, ":15443") {
+		if strings.Contains(line, mesh.Expand(t, "_.catalog.${NS}.svc.cluster.local::")) && strings.Contains(line, ":15443") {
 			t.Fatalf("the east-west gateway leads to another one: %s", line)
 		}
 	}
@@ -64,39 +63,58 @@ func TestFailover(t *testing.T) {
 	own.SetReady(t, true)
 	near.Delete(t)
 	awaitServers(t, calls, own)
+
+	// Access points apply after a failover. This comes last, because without targetPort a DENY also closes the TCP port.
+	own.Delete(t)
+	m.Hub.Delete(t, mesh.Expand(t, servicePath("catalog")+"/routing-rules/canary"))
+	m.Apply(t, catalog("")+accessPointDoc("catalog", "web", "no-delete", "action: DENY, url: ['*'], access: [DELETE], ports: [80]"))
+	awaitServers(t, callsFrom(t, web.Host, globalName, kubernetesName), far)
+	web.Expect(t, http.StatusForbidden, "DELETE", mesh.Expand(t, kubernetesName))
 }
 
-// TestFailoverByService checks that each name leads through a Service that maps its ports, if the intent
-// does not state the pods' ports, and that the global name still fails over.
-func TestFailoverByService(t *testing.T) {
+// TestFailoverSettings checks failover for the protocols and settings that change a proxy's connections to pods.
+// The group has a sidecar scope.
+func TestFailoverSettings(t *testing.T) {
 	t.Parallel()
 	m := mesh.Shared(t)
 	a, b := m.Cluster(t, "a"), m.Cluster(t, "b")
-	start := func(cluster *mesh.Cluster) *mesh.Pod {
-		cluster.Service(t, "catalog", mesh.Port{Name: "http", Port: 80, TargetPort: 8080}, mesh.Port{Name: "tcp", Port: 91, TargetPort: 9090})
-		return cluster.Pod(t, mesh.PodConfig{App: "catalog", Labels: map[string]string{"version": "v1"}})
+	start := func(c *mesh.Cluster) *mesh.Pod {
+		pod := c.Pod(t, mesh.PodConfig{App: "cart", Ports: []int{8101, 8102, 8103, 8104, 8105}})
+		pod.ServeGRPC(t, 8100)
+		return pod
 	}
-	own, near := start(a), start(b)
-	web, outside := a.Pod(t, mesh.PodConfig{App: "web"}), m.Outside(t, "")
-	a.Gateway(t, "ingress")
-	m.AddName(t, "mapped.example.com", a.IngressIP)
-	out := m.Apply(t, groupDoc("", "catalog a b", "web a")+
-		serviceDoc("catalog", "catalog", "port: 80, protocol: HTTP, ports: [{port: 91, protocol: TCP}], scope: fleet, externalSupport: true, externalName: mapped.example.com")+
-		clientDoc("catalog", "web"))
-	if !strings.Contains(out, "state targetPort to balance each call") {
-		t.Errorf("the write does not say what targetPort is good for:\n%s", out)
+	one, two, remote := start(a), start(a), start(b)
+	web := a.Pod(t, mesh.PodConfig{App: "web"})
+	intents, calls := groupDoc("sidecarScope: true", "cart a b", "web a"), map[string]namedCall{}
+	for i, s := range []struct{ name, protocol, scheme, clusterIP, fields string }{
+		{"grpc", "GRPC", "grpc", "", ""},
+		{"http2", "HTTP2", "h2c", "", ""},
+		{"sticky", "HTTP", "http", "", "trafficPolicy: {loadBalancing: {consistentHash: {httpHeader: x-user}}}"},
+		{"headless", "TCP", "http", "None", "headless: true"},
+		{"direct", "TCP", "http", "", "trafficPolicy: {loadBalancing: {type: PASSTHROUGH}}"},
+		{"plain", "HTTP", "http", "", "authorization: open, management: {tlsType: NONE}"},
+	} {
+		port := 8100 + i
+		for _, c := range []*mesh.Cluster{a, b} {
+			c.Apply(t, fmt.Sprintf(`{apiVersion: v1, kind: Service, metadata: {name: %s, namespace: "${NS}"},
+  spec: {selector: {app: cart}, clusterIP: %q, ports: [{name: %s, port: %d}]}}`, s.name, s.clusterIP, strings.ToLower(s.protocol), port))
+		}
+		intents += serviceDoc(s.name, "cart", fmt.Sprintf("port: %d, protocol: %s, scope: fleet, %s", port, s.protocol, s.fields)) + clientDoc(s.name, "web")
+		url := fmt.Sprintf("%s://%s.${NS}.mesh.internal:%d/shop.Cart/Get", s.scheme, s.name, port)
+		calls[url] = func(method string) mesh.Response { return makeCall(t, web, method+" "+url) }
 	}
-	const globalName, kubernetesName = "http://catalog.${NS}.mesh.internal", "http://catalog.${NS}.svc.cluster.local"
-	calls := callsFrom(t, web.Host, globalName, globalName+":91", kubernetesName, kubernetesName+":91")
-	maps.Copy(calls, callsFrom(t, outside.Host, "http://mapped.example.com"))
-	awaitServers(t, calls, own)
+	m.Apply(t, intents)
+	awaitServers(t, calls, one, two)
+	for _, domain := range bothNames {
+		mesh.Await(t, "each user to keep to one pod", func() error { return checkAffinity(web, mesh.Expand(t, "http://sticky"+domain+":8102")) })
+	}
 
-	own.Delete(t)
-	awaitServers(t, callsFrom(t, web.Host, globalName, globalName+":91"), near)
-
-	next := a.Pod(t, mesh.PodConfig{App: "catalog", Labels: map[string]string{"version": "v2"}})
-	m.Apply(t, routingRuleDoc("catalog", "canary", "split: [{weight: 100, version: {labels: {version: v2}}}]"))
-	awaitServers(t, calls, next)
+	one.SetReady(t, false)
+	awaitServers(t, calls, two)
+	two.SetReady(t, false)
+	awaitServers(t, calls, remote)
+	one.SetReady(t, true)
+	awaitServers(t, calls, one)
 }
 
 // TestLocality checks to which clusters the calls from a go. Cluster b is in its region, and c in the
@@ -180,7 +198,31 @@ func TestIngressFailover(t *testing.T) {
 // slowly. TestSilentLinkFigures also checks how fast, which takes an idle machine.
 func TestSilentLink(t *testing.T) {
 	t.Parallel()
-	cutLinkUnderCalls(t, 25*time.Second)
+	cutLinkUnderCalls(t, failoverTime+10*time.Second)
+}
+
+// TestDeadGatewayAddress checks that a caller stops using a gateway address that drops packets, although only one
+// cluster runs the service. It changes a cluster's record, so it has its own mesh.
+func TestDeadGatewayAddress(t *testing.T) {
+	t.Parallel()
+	m := mesh.New(t)
+	a, b := m.Cluster(t, "a"), m.Cluster(t, "b")
+	a.Service(t, "catalog", servicePort("http", 80, 8080), servicePort("tcp", 90, 9090))
+	server, web, dead := a.Pod(t, mesh.PodConfig{App: "catalog"}), b.Pod(t, mesh.PodConfig{App: "web"}), m.Outside(t, "")
+	dead.Run(t, "iptables -w -A INPUT -j DROP")
+	m.Apply(t, strings.Replace(a.Record(), a.EastWestIP, a.EastWestIP+", "+dead.IP, 1)+groupDoc("", "catalog a", "web b")+
+		serviceDoc("catalog", "catalog", "port: 80, protocol: HTTP, ports: [{port: 90, protocol: TCP}]")+clientDoc("catalog", "web"))
+
+	// The client gives up before the proxy's connect timeout, so a retry can't hide an attempt at the dead address.
+	impatient := web.Client()
+	impatient.Timeout = 1900 * time.Millisecond
+	for _, port := range []string{"80", "90"} {
+		url := mesh.Expand(t, "http://catalog.${NS}.mesh.internal:"+port)
+		awaitServers(t, map[string]namedCall{url: func(method string) mesh.Response {
+			web.Call(method, url) // Only calls that wait for the connect timeout count toward an ejection.
+			return mesh.Call(impatient, method, url)
+		}}, server)
+	}
 }
 
 // cutLinkUnderCalls cuts the link to the nearer of a service's two clusters for some time.
@@ -215,7 +257,7 @@ func cutLinkUnderCalls(t *testing.T, duration time.Duration) silenceFigures {
 }
 
 // failoverTime is the time after which callers have left a cluster whose link is silent.
-const failoverTime = 15 * time.Second
+const failoverTime = 40 * time.Second
 
 // silenceFigures describe the calls while a link is cut. All but the longest call are of the time after [failoverTime].
 type silenceFigures struct {

@@ -34,7 +34,7 @@ func TestLoadBalancing(t *testing.T) {
 	}
 	addServiceOf(t, a, "direct", "cart", servicePort("http", 8008, 8008))
 	addServiceOf(t, a, "balanced", "cart", servicePort("http", 8009, 8009))
-	intents += serviceDoc("direct", "cart", "port: 8008, targetPort: 8008, protocol: HTTP, trafficPolicy: {loadBalancing: {type: PASSTHROUGH}}") + clientDoc("direct", "web") +
+	intents += serviceDoc("direct", "cart", "port: 8008, targetPort: 8008, protocol: HTTP, trafficPolicy: {loadBalancing: {type: PASSTHROUGH}, circuitBreaking: {maxRequestsPerConnection: 1}}") + clientDoc("direct", "web") +
 		serviceDoc("balanced", "cart", "port: 8009, targetPort: 8009, protocol: HTTP") + clientDoc("balanced", "web")
 	m.Apply(t, intents)
 
@@ -77,6 +77,7 @@ func TestLoadBalancing(t *testing.T) {
 	}
 
 	// With PASSTHROUGH a call goes to the address that the app has chosen. Without it only the host counts.
+	// The global name then leads to the ClusterIP, which balances connections instead of calls.
 	awaitServers(t, callsFrom(t, web.Host, "http://direct.${NS}.mesh.internal:8008"), one, two)
 	mesh.Await(t, "calls to the address of one pod", func() error {
 		if _, y := count(20, "GET http://"+two.IP+":8008\nHost: direct.${NS}.svc.cluster.local:8008"); y != 20 {

@@ -95,7 +95,7 @@ spec:
   host: forged.example
   exportTo: [.]
   trafficPolicy:
-    tls: { mode: ISTIO_MUTUAL, sni: "outbound_.8080_._.printer.${NS}.mesh.internal" }
+    tls: { mode: ISTIO_MUTUAL, sni: "outbound_.8080_.remote_.printer.${NS}.svc.cluster.local" }
     connectionPool: { http: { maxRequestsPerConnection: 1 } }
 `
 

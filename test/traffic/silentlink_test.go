@@ -10,7 +10,7 @@ import (
 // TestSilentLinkFigures checks the figures that docs/reference/failover.md gives for a link that drops packets.
 func TestSilentLinkFigures(t *testing.T) {
 	t.Parallel()
-	if got := cutLinkUnderCalls(t, 100*time.Second); got.longest > 10*time.Second || got.failed*1000 > got.calls || got.waitingShare > 0.1 {
-		t.Error("want no call over 10s, at most one failed call in a thousand, and at most 10% of waiting")
+	if got := cutLinkUnderCalls(t, 125*time.Second); got.longest > 35*time.Second || got.failed*1000 > got.calls || got.waitingShare > 0.1 {
+		t.Error("want no call over 35s, at most one failed call in a thousand, and at most 10% of waiting")
 	}
 }

@@ -32,8 +32,10 @@ func TestSteadyCalls(t *testing.T) {
 	callers := []*mesh.Pod{a.Pod(t, mesh.PodConfig{App: "frontend"}), b.Pod(t, mesh.PodConfig{App: "frontend"})}
 	batch := b.Pod(t, mesh.PodConfig{App: "batch"})
 	placeOn := func(cluster string) string { return groupDoc("", "catalog "+cluster, "frontend a b", "batch b") }
-	m.Apply(t, placeOn("a")+serviceDoc("catalog", "catalog", "port: 80, targetPort: 8080, protocol: HTTP, ports: [{port: 5432, targetPort: 9090, protocol: TCP}]")+
-		clientDoc("catalog", "frontend")+clientDoc("catalog", "batch"))
+	catalog := func(fields string) string {
+		return serviceDoc("catalog", "catalog", "port: 80, targetPort: 8080, protocol: HTTP, ports: [{port: 5432, targetPort: 9090, protocol: TCP}], "+fields)
+	}
+	m.Apply(t, placeOn("a")+catalog("")+clientDoc("catalog", "frontend")+clientDoc("catalog", "batch"))
 
 	var cases []callCase
 	for _, from := range callers {
@@ -100,6 +102,14 @@ func TestSteadyCalls(t *testing.T) {
 	}, v1, v2)
 	step("moving the service", move("b"), onB)
 	step("moving the service back", move("a"), v1, v2)
+	step("allowing failover", func() {
+		m.Hub.Delete(t, mesh.Expand(t, servicePath("a-catalog")))
+		m.Apply(t, catalog("scope: fleet"))
+	}, v1, v2)
+	step("adding a cluster to fail over to", move("a b"), v1, v2, onB)
+	step("adding a routing rule with failover", split(0), v1, onB)
+	step("removing the routing rule with failover", removeRule, v1, v2, onB)
+	step("removing the second cluster", move("a"), v1, v2)
 	step("revoking another client", func() {
 		m.Hub.Delete(t, mesh.Expand(t, servicePath("catalog")+"/clients/batch"))
 		batch.Expect(t, http.StatusForbidden, "GET", mesh.Expand(t, batchCall[len("GET "):]))

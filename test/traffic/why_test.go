@@ -134,6 +134,7 @@ func TestWhy(t *testing.T) {
 		ports, portOf[name] = append(ports, 8000+i), 8000+i
 		addServiceOf(t, a, name, "server", servicePort("http", 80, 8000+i))
 	}
+	a.Service(t, "stock", servicePort("http", 80, 8080))
 	service := func(name, fields string) string {
 		return serviceDoc(name, "server", fmt.Sprintf("port: 80, targetPort: %d, protocol: HTTP, %s", portOf[name], fields)) + clientDoc(name, "frontend")
 	}
