@@ -18,35 +18,6 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-gateway-5yihq2flfdok7pu7
-  namespace: istio-system
-spec:
-  addresses:
-  - 240.241.153.115
-  endpoints:
-  - address: cart.shop.svc.cluster.local
-    labels:
-      security.istio.io/tlsMode: istio
-  exportTo:
-  - .
-  hosts:
-  - cart.shop.mesh.internal
-  location: MESH_INTERNAL
-  ports:
-  - name: http-80
-    number: 80
-    protocol: HTTP
-  resolution: DNS
-  subjectAltNames:
-  - spiffe://cluster.local/ns/shop/sa/cart
----
-apiVersion: networking.istio.io/v1
-kind: ServiceEntry
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
-  labels:
-    app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-cart-wokhlfuo5ok3g3vu
   namespace: shop
 spec:
@@ -76,36 +47,28 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-gateway-5yihq2flfdok7pu7
-  namespace: istio-system
-spec:
-  exportTo:
-  - .
-  host: cart.shop.mesh.internal
-  trafficPolicy:
-    connectionPool:
-      tcp:
-        idleTimeout: 28800s
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
-  labels:
-    app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-cart-service-yu4avm2zndxcx7nd
   namespace: shop
 spec:
   host: cart.shop.svc.cluster.local
+  subsets:
+  - name: remote
+    trafficPolicy:
+      connectionPool:
+        tcp:
+          connectTimeout: 10s
+      loadBalancer:
+        localityLbSetting:
+          enabled: false
+        simple: LEAST_REQUEST
+      tls:
+        mode: ISTIO_MUTUAL
   trafficPolicy:
     connectionPool:
       tcp:
         idleTimeout: 28800s
         tcpKeepalive:
-          interval: 10s
+          interval: 5s
           probes: 5
           time: 60s
     loadBalancer:
@@ -132,7 +95,7 @@ spec:
       tcp:
         idleTimeout: 28800s
         tcpKeepalive:
-          interval: 10s
+          interval: 5s
           probes: 5
           time: 60s
     loadBalancer:
@@ -155,7 +118,7 @@ spec:
     istio: eastwestgateway
   servers:
   - hosts:
-    - cart.shop.mesh.internal
+    - cart.shop.svc.cluster.local
     port:
       name: tls
       number: 15443

@@ -33,11 +33,15 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-pods-5iymnbtmrmd7idcj
+  name: mw-shop-prod-cart-wokhlfuo5ok3g3vu
   namespace: shop
 spec:
   addresses:
   - 240.241.153.115
+  endpoints:
+  - address: cart.shop.svc.cluster.local
+    labels:
+      security.istio.io/tlsMode: istio
   exportTo:
   - .
   hosts:
@@ -47,11 +51,7 @@ spec:
   - name: http-80
     number: 80
     protocol: HTTP
-    targetPort: 80
-  resolution: STATIC
-  workloadSelector:
-    labels:
-      app: cart
+  resolution: DNS
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -67,6 +67,7 @@ spec:
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
+      sni: cart.shop.svc.cluster.local
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -123,6 +124,29 @@ spec:
   - cart.example.com
   http:
   - route:
+    - destination:
+        host: cart.shop.svc.cluster.local
+        port:
+          number: 80
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-cart-wokhlfuo5ok3g3vu
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  hosts:
+  - cart.shop.mesh.internal
+  http:
+  - match:
+    - port: 80
+    route:
     - destination:
         host: cart.shop.svc.cluster.local
         port:

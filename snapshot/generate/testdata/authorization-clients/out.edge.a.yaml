@@ -52,6 +52,7 @@ spec:
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
+      sni: reviews.shop.svc.cluster.local
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -128,7 +129,7 @@ spec:
     when:
     - key: connection.sni
       notValues:
-      - '*_.reviews.shop.mesh.internal'
+      - '*_.reviews.shop.svc.cluster.local'
   selector:
     matchLabels:
       app: reviews

@@ -75,6 +75,7 @@ spec:
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
+      sni: web.shop.svc.cluster.local
 ---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication

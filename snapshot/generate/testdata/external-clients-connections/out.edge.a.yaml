@@ -25,6 +25,7 @@ spec:
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
+      sni: cache.shop.svc.cluster.local
 ---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication
@@ -70,6 +71,7 @@ spec:
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
+      sni: db.shop.svc.cluster.local
 ---
 apiVersion: networking.istio.io/v1
 kind: Gateway
@@ -207,6 +209,7 @@ spec:
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
+      sni: vault.shop.svc.cluster.local
 ---
 apiVersion: networking.istio.io/v1
 kind: Gateway

@@ -25,6 +25,7 @@ spec:
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
+      sni: api.shop.svc.cluster.local
 ---
 apiVersion: networking.istio.io/v1
 kind: Gateway
@@ -240,6 +241,7 @@ spec:
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
+      sni: orders.shop.svc.cluster.local
 ---
 apiVersion: networking.istio.io/v1
 kind: Gateway

@@ -1,4 +1,4 @@
-# With a host name among the endpoints, proxies order them by locality: failoverPriority would make istiod panic.
+# A gateway has a host name. The local pods still come first.
 anchor: /v2/cluster-providers/edge/clusters/a
 spec:
   network: net-a

@@ -18,35 +18,6 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-pods-5iymnbtmrmd7idcj
-  namespace: shop
-spec:
-  addresses:
-  - 240.241.153.115
-  exportTo:
-  - .
-  hosts:
-  - cart.shop.mesh.internal
-  location: MESH_INTERNAL
-  ports:
-  - name: http-80
-    number: 80
-    protocol: HTTP
-    targetPort: 8080
-  resolution: DNS
-  subjectAltNames:
-  - spiffe://cluster.local/ns/shop/sa/cart
-  workloadSelector:
-    labels:
-      app: cart
----
-apiVersion: networking.istio.io/v1
-kind: ServiceEntry
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
-  labels:
-    app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-cart-wokhlfuo5ok3g3vu
   namespace: shop
 spec:
@@ -55,18 +26,7 @@ spec:
   endpoints:
   - address: gateway.b.example
     labels:
-      meshwright.io/remote: "true"
       security.istio.io/tlsMode: istio
-      version: v1
-    locality: eu/eu-2
-    network: net-b
-    ports:
-      http-80: 15443
-  - address: gateway.b.example
-    labels:
-      meshwright.io/remote: "true"
-      security.istio.io/tlsMode: istio
-      version: v2
     locality: eu/eu-2
     network: net-b
     ports:
@@ -103,6 +63,19 @@ spec:
       version: v2
     name: version-v2
   trafficPolicy:
+    connectionPool:
+      tcp:
+        connectTimeout: 2s
+    loadBalancer:
+      localityLbSetting:
+        enabled: false
+    outlierDetection:
+      consecutive5xxErrors: 0
+      consecutiveGatewayErrors: 5
+      consecutiveLocalOriginFailures: 2
+      maxEjectionPercent: 100
+      minHealthPercent: 1
+      splitExternalLocalOriginErrors: true
     tls:
       mode: ISTIO_MUTUAL
 ---
@@ -120,20 +93,119 @@ spec:
   - .
   host: cart.shop.mesh.internal
   subsets:
-  - labels:
-      version: v1
-    name: version-v1
-  - labels:
-      version: v2
-    name: version-v2
+  - name: remote
+  - name: version-v1
+    trafficPolicy:
+      portLevelSettings:
+      - connectionPool:
+          tcp:
+            connectTimeout: 2s
+            maxConnectionDuration: 30s
+            tcpKeepalive:
+              interval: 5s
+              probes: 3
+              time: 15s
+        loadBalancer:
+          localityLbSetting:
+            enabled: true
+        outlierDetection:
+          consecutive5xxErrors: 0
+          consecutiveGatewayErrors: 5
+          consecutiveLocalOriginFailures: 2
+          maxEjectionPercent: 100
+          minHealthPercent: 1
+          splitExternalLocalOriginErrors: true
+        port:
+          number: 80
+        tls:
+          mode: ISTIO_MUTUAL
+          sni: outbound_.80_.version-v1-on-remote--e3yauiaz_.cart.shop.svc.cluster.local
+  - name: version-v1-on-remote--e3yauiaz
+    trafficPolicy:
+      portLevelSettings:
+      - connectionPool:
+          tcp:
+            connectTimeout: 2s
+            maxConnectionDuration: 30s
+            tcpKeepalive:
+              interval: 5s
+              probes: 3
+              time: 15s
+        loadBalancer:
+          localityLbSetting:
+            enabled: true
+        outlierDetection:
+          consecutive5xxErrors: 0
+          consecutiveGatewayErrors: 5
+          consecutiveLocalOriginFailures: 2
+          maxEjectionPercent: 100
+          minHealthPercent: 1
+          splitExternalLocalOriginErrors: true
+        port:
+          number: 80
+        tls:
+          mode: ISTIO_MUTUAL
+          sni: outbound_.80_.version-v1-on-remote--e3yauiaz_.cart.shop.svc.cluster.local
+  - name: version-v2
+    trafficPolicy:
+      portLevelSettings:
+      - connectionPool:
+          tcp:
+            connectTimeout: 2s
+            maxConnectionDuration: 30s
+            tcpKeepalive:
+              interval: 5s
+              probes: 3
+              time: 15s
+        loadBalancer:
+          localityLbSetting:
+            enabled: true
+        outlierDetection:
+          consecutive5xxErrors: 0
+          consecutiveGatewayErrors: 5
+          consecutiveLocalOriginFailures: 2
+          maxEjectionPercent: 100
+          minHealthPercent: 1
+          splitExternalLocalOriginErrors: true
+        port:
+          number: 80
+        tls:
+          mode: ISTIO_MUTUAL
+          sni: outbound_.80_.version-v2-on-remote--owzjl3sd_.cart.shop.svc.cluster.local
+  - name: version-v2-on-remote--owzjl3sd
+    trafficPolicy:
+      portLevelSettings:
+      - connectionPool:
+          tcp:
+            connectTimeout: 2s
+            maxConnectionDuration: 30s
+            tcpKeepalive:
+              interval: 5s
+              probes: 3
+              time: 15s
+        loadBalancer:
+          localityLbSetting:
+            enabled: true
+        outlierDetection:
+          consecutive5xxErrors: 0
+          consecutiveGatewayErrors: 5
+          consecutiveLocalOriginFailures: 2
+          maxEjectionPercent: 100
+          minHealthPercent: 1
+          splitExternalLocalOriginErrors: true
+        port:
+          number: 80
+        tls:
+          mode: ISTIO_MUTUAL
+          sni: outbound_.80_.version-v2-on-remote--owzjl3sd_.cart.shop.svc.cluster.local
   trafficPolicy:
     connectionPool:
       tcp:
         connectTimeout: 2s
         tcpKeepalive:
-          interval: 1s
+          interval: 5s
           probes: 3
-          time: 4s
+          time: 15s
     loadBalancer:
       localityLbSetting:
         enabled: true
@@ -144,6 +216,30 @@ spec:
       maxEjectionPercent: 100
       minHealthPercent: 1
       splitExternalLocalOriginErrors: true
+    portLevelSettings:
+    - connectionPool:
+        tcp:
+          connectTimeout: 2s
+          maxConnectionDuration: 30s
+          tcpKeepalive:
+            interval: 5s
+            probes: 3
+            time: 15s
+      loadBalancer:
+        localityLbSetting:
+          enabled: true
+      outlierDetection:
+        consecutive5xxErrors: 0
+        consecutiveGatewayErrors: 5
+        consecutiveLocalOriginFailures: 2
+        maxEjectionPercent: 100
+        minHealthPercent: 1
+        splitExternalLocalOriginErrors: true
+      port:
+        number: 80
+      tls:
+        mode: ISTIO_MUTUAL
+        sni: outbound_.80_.remote_.cart.shop.svc.cluster.local
     tls:
       mode: ISTIO_MUTUAL
 ---
@@ -248,9 +344,60 @@ spec:
         upstream_bind_config:
           socket_options:
           - description: TCP_USER_TIMEOUT
-            int_value: 7000
+            int_value: 30000
             level: 6
             name: 18
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        name: outbound|80||cart.shop.mesh.internal
+        service: cart.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        cluster_type:
+          name: envoy.clusters.aggregate
+          typed_config:
+            '@type': type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig
+            clusters:
+            - outbound|80||cart.shop.svc.cluster.local
+            - outbound|80|remote|cart.shop.mesh.internal
+        lb_policy: CLUSTER_PROVIDED
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        name: outbound|80|version-v1|cart.shop.mesh.internal
+        service: cart.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        cluster_type:
+          name: envoy.clusters.aggregate
+          typed_config:
+            '@type': type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig
+            clusters:
+            - outbound|80|version-v1|cart.shop.svc.cluster.local
+            - outbound|80|version-v1-on-remote--e3yauiaz|cart.shop.mesh.internal
+        lb_policy: CLUSTER_PROVIDED
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        name: outbound|80|version-v2|cart.shop.mesh.internal
+        service: cart.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        cluster_type:
+          name: envoy.clusters.aggregate
+          typed_config:
+            '@type': type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig
+            clusters:
+            - outbound|80|version-v2|cart.shop.svc.cluster.local
+            - outbound|80|version-v2-on-remote--owzjl3sd|cart.shop.mesh.internal
+        lb_policy: CLUSTER_PROVIDED
 ---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication

@@ -12,59 +12,6 @@ metadata:
 spec: {}
 ---
 apiVersion: networking.istio.io/v1
-kind: ServiceEntry
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-gateway-5yihq2flfdok7pu7
-  namespace: shop
-spec:
-  addresses:
-  - 240.241.153.115
-  exportTo:
-  - istio-system
-  hosts:
-  - cart.shop.mesh.internal
-  location: MESH_INTERNAL
-  ports:
-  - name: gateway-80
-    number: 80
-    protocol: HTTP
-    targetPort: 8080
-  resolution: STATIC
-  subjectAltNames:
-  - spiffe://cluster.local/ns/shop/sa/cart
-  workloadSelector:
-    labels:
-      app: cart
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-gateway-5yihq2flfdok7pu7
-  namespace: istio-system
-spec:
-  exportTo:
-  - .
-  host: cart.shop.mesh.internal
-  subsets:
-  - labels:
-      version: v1
-    name: version-v1
-  - labels:
-      version: v2
-    name: version-v2
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
@@ -76,12 +23,28 @@ metadata:
 spec:
   host: cart.shop.svc.cluster.local
   subsets:
+  - name: remote
+    trafficPolicy:
+      tls:
+        mode: ISTIO_MUTUAL
   - labels:
       version: v1
     name: version-v1
   - labels:
+      version: v1
+    name: version-v1-on-remote--e3yauiaz
+    trafficPolicy:
+      tls:
+        mode: ISTIO_MUTUAL
+  - labels:
       version: v2
     name: version-v2
+  - labels:
+      version: v2
+    name: version-v2-on-remote--owzjl3sd
+    trafficPolicy:
+      tls:
+        mode: ISTIO_MUTUAL
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -100,7 +63,7 @@ spec:
     istio: eastwestgateway
   servers:
   - hosts:
-    - cart.shop.mesh.internal
+    - cart.shop.svc.cluster.local
     port:
       name: tls
       number: 15443

@@ -18,62 +18,21 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-failover-pods-grx2xxtjtq3dudki
-  namespace: shop
-spec:
-  addresses:
-  - 192.0.0.8
-  exportTo:
-  - istio-system
-  hosts:
-  - cart.shop.ingress.meshwright
-  location: MESH_INTERNAL
-  ports:
-  - name: http-80
-    number: 80
-    protocol: HTTP
-    targetPort: 8080
-  resolution: STATIC
-  subjectAltNames:
-  - spiffe://b.example/ns/shop/sa/cart
-  - spiffe://cluster.local/ns/shop/sa/cart
-  workloadSelector:
-    labels:
-      app: cart
----
-apiVersion: networking.istio.io/v1
-kind: ServiceEntry
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
-  labels:
-    app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-cart-failover-qmlxiktqaifl2ipo
-  namespace: shop
+  namespace: istio-system
 spec:
   addresses:
   - 192.0.0.8
   endpoints:
   - address: 192.0.2.10
     labels:
-      meshwright.io/remote: "true"
       security.istio.io/tlsMode: istio
-      version: v1
-    locality: eu/eu-1
-    network: net-a
-    ports:
-      http-80: 15443
-  - address: 192.0.2.10
-    labels:
-      meshwright.io/remote: "true"
-      security.istio.io/tlsMode: istio
-      version: v2
     locality: eu/eu-1
     network: net-a
     ports:
       http-80: 15443
   exportTo:
-  - istio-system
+  - .
   hosts:
   - cart.shop.ingress.meshwright
   location: MESH_INTERNAL
@@ -81,40 +40,10 @@ spec:
   - name: http-80
     number: 80
     protocol: HTTP
-  resolution: STATIC
+  resolution: DNS
   subjectAltNames:
   - spiffe://b.example/ns/shop/sa/cart
   - spiffe://cluster.local/ns/shop/sa/cart
----
-apiVersion: networking.istio.io/v1
-kind: ServiceEntry
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-gateway-5yihq2flfdok7pu7
-  namespace: shop
-spec:
-  addresses:
-  - 240.241.153.115
-  exportTo:
-  - istio-system
-  hosts:
-  - cart.shop.mesh.internal
-  location: MESH_INTERNAL
-  ports:
-  - name: gateway-80
-    number: 80
-    protocol: HTTP
-    targetPort: 8080
-  resolution: STATIC
-  subjectAltNames:
-  - spiffe://b.example/ns/shop/sa/cart
-  - spiffe://cluster.local/ns/shop/sa/cart
-  workloadSelector:
-    labels:
-      app: cart
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -130,42 +59,21 @@ spec:
   - .
   host: cart.shop.ingress.meshwright
   subsets:
-  - labels:
-      version: v1
-    name: version-v1
+  - name: remote
+  - name: version-v1
     trafficPolicy:
-      connectionPool:
-        tcp:
-          connectTimeout: 2s
-          tcpKeepalive:
-            interval: 1s
-            probes: 3
-            time: 4s
-      loadBalancer:
-        localityLbSetting:
-          enabled: true
-          failoverPriority:
-          - meshwright.io/remote
-      outlierDetection:
-        consecutive5xxErrors: 0
-        consecutiveGatewayErrors: 5
-        consecutiveLocalOriginFailures: 2
-        maxEjectionPercent: 100
-        minHealthPercent: 1
-        splitExternalLocalOriginErrors: true
       portLevelSettings:
       - connectionPool:
           tcp:
             connectTimeout: 2s
+            maxConnectionDuration: 30s
             tcpKeepalive:
-              interval: 1s
+              interval: 5s
               probes: 3
-              time: 4s
+              time: 15s
         loadBalancer:
           localityLbSetting:
             enabled: true
-            failoverPriority:
-            - meshwright.io/remote
         outlierDetection:
           consecutive5xxErrors: 0
           consecutiveGatewayErrors: 5
@@ -177,45 +85,21 @@ spec:
           number: 80
         tls:
           mode: ISTIO_MUTUAL
-          sni: outbound_.80_.version-v1_.cart.shop.mesh.internal
-      tls:
-        mode: ISTIO_MUTUAL
-  - labels:
-      version: v2
-    name: version-v2
+          sni: outbound_.80_.version-v1-on-remote--e3yauiaz_.cart.shop.svc.cluster.local
+  - name: version-v1-on-remote--e3yauiaz
     trafficPolicy:
-      connectionPool:
-        tcp:
-          connectTimeout: 2s
-          tcpKeepalive:
-            interval: 1s
-            probes: 3
-            time: 4s
-      loadBalancer:
-        localityLbSetting:
-          enabled: true
-          failoverPriority:
-          - meshwright.io/remote
-      outlierDetection:
-        consecutive5xxErrors: 0
-        consecutiveGatewayErrors: 5
-        consecutiveLocalOriginFailures: 2
-        maxEjectionPercent: 100
-        minHealthPercent: 1
-        splitExternalLocalOriginErrors: true
       portLevelSettings:
       - connectionPool:
           tcp:
             connectTimeout: 2s
+            maxConnectionDuration: 30s
             tcpKeepalive:
-              interval: 1s
+              interval: 5s
               probes: 3
-              time: 4s
+              time: 15s
         loadBalancer:
           localityLbSetting:
             enabled: true
-            failoverPriority:
-            - meshwright.io/remote
         outlierDetection:
           consecutive5xxErrors: 0
           consecutiveGatewayErrors: 5
@@ -227,22 +111,70 @@ spec:
           number: 80
         tls:
           mode: ISTIO_MUTUAL
-          sni: outbound_.80_.version-v2_.cart.shop.mesh.internal
-      tls:
-        mode: ISTIO_MUTUAL
+          sni: outbound_.80_.version-v1-on-remote--e3yauiaz_.cart.shop.svc.cluster.local
+  - name: version-v2
+    trafficPolicy:
+      portLevelSettings:
+      - connectionPool:
+          tcp:
+            connectTimeout: 2s
+            maxConnectionDuration: 30s
+            tcpKeepalive:
+              interval: 5s
+              probes: 3
+              time: 15s
+        loadBalancer:
+          localityLbSetting:
+            enabled: true
+        outlierDetection:
+          consecutive5xxErrors: 0
+          consecutiveGatewayErrors: 5
+          consecutiveLocalOriginFailures: 2
+          maxEjectionPercent: 100
+          minHealthPercent: 1
+          splitExternalLocalOriginErrors: true
+        port:
+          number: 80
+        tls:
+          mode: ISTIO_MUTUAL
+          sni: outbound_.80_.version-v2-on-remote--owzjl3sd_.cart.shop.svc.cluster.local
+  - name: version-v2-on-remote--owzjl3sd
+    trafficPolicy:
+      portLevelSettings:
+      - connectionPool:
+          tcp:
+            connectTimeout: 2s
+            maxConnectionDuration: 30s
+            tcpKeepalive:
+              interval: 5s
+              probes: 3
+              time: 15s
+        loadBalancer:
+          localityLbSetting:
+            enabled: true
+        outlierDetection:
+          consecutive5xxErrors: 0
+          consecutiveGatewayErrors: 5
+          consecutiveLocalOriginFailures: 2
+          maxEjectionPercent: 100
+          minHealthPercent: 1
+          splitExternalLocalOriginErrors: true
+        port:
+          number: 80
+        tls:
+          mode: ISTIO_MUTUAL
+          sni: outbound_.80_.version-v2-on-remote--owzjl3sd_.cart.shop.svc.cluster.local
   trafficPolicy:
     connectionPool:
       tcp:
         connectTimeout: 2s
         tcpKeepalive:
-          interval: 1s
+          interval: 5s
           probes: 3
-          time: 4s
+          time: 15s
     loadBalancer:
       localityLbSetting:
         enabled: true
-        failoverPriority:
-        - meshwright.io/remote
     outlierDetection:
       consecutive5xxErrors: 0
       consecutiveGatewayErrors: 5
@@ -254,15 +186,14 @@ spec:
     - connectionPool:
         tcp:
           connectTimeout: 2s
+          maxConnectionDuration: 30s
           tcpKeepalive:
-            interval: 1s
+            interval: 5s
             probes: 3
-            time: 4s
+            time: 15s
       loadBalancer:
         localityLbSetting:
           enabled: true
-          failoverPriority:
-          - meshwright.io/remote
       outlierDetection:
         consecutive5xxErrors: 0
         consecutiveGatewayErrors: 5
@@ -274,31 +205,7 @@ spec:
         number: 80
       tls:
         mode: ISTIO_MUTUAL
-        sni: outbound_.80_._.cart.shop.mesh.internal
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-gateway-5yihq2flfdok7pu7
-  namespace: istio-system
-spec:
-  exportTo:
-  - .
-  host: cart.shop.mesh.internal
-  subsets:
-  - labels:
-      version: v1
-    name: version-v1
-  - labels:
-      version: v2
-    name: version-v2
-  trafficPolicy:
+        sni: outbound_.80_.remote_.cart.shop.svc.cluster.local
     tls:
       mode: ISTIO_MUTUAL
 ---
@@ -314,13 +221,69 @@ metadata:
 spec:
   host: cart.shop.svc.cluster.local
   subsets:
+  - name: remote
+    trafficPolicy:
+      connectionPool:
+        tcp:
+          connectTimeout: 10s
+      loadBalancer:
+        localityLbSetting:
+          enabled: false
+        simple: LEAST_REQUEST
+      outlierDetection:
+        consecutive5xxErrors: 0
+      tls:
+        mode: ISTIO_MUTUAL
   - labels:
       version: v1
     name: version-v1
   - labels:
+      version: v1
+    name: version-v1-on-remote--e3yauiaz
+    trafficPolicy:
+      connectionPool:
+        tcp:
+          connectTimeout: 10s
+      loadBalancer:
+        localityLbSetting:
+          enabled: false
+        simple: LEAST_REQUEST
+      outlierDetection:
+        consecutive5xxErrors: 0
+      tls:
+        mode: ISTIO_MUTUAL
+  - labels:
       version: v2
     name: version-v2
+  - labels:
+      version: v2
+    name: version-v2-on-remote--owzjl3sd
+    trafficPolicy:
+      connectionPool:
+        tcp:
+          connectTimeout: 10s
+      loadBalancer:
+        localityLbSetting:
+          enabled: false
+        simple: LEAST_REQUEST
+      outlierDetection:
+        consecutive5xxErrors: 0
+      tls:
+        mode: ISTIO_MUTUAL
   trafficPolicy:
+    connectionPool:
+      tcp:
+        connectTimeout: 2s
+    loadBalancer:
+      localityLbSetting:
+        enabled: false
+    outlierDetection:
+      consecutive5xxErrors: 0
+      consecutiveGatewayErrors: 5
+      consecutiveLocalOriginFailures: 2
+      maxEjectionPercent: 100
+      minHealthPercent: 1
+      splitExternalLocalOriginErrors: true
     tls:
       mode: ISTIO_MUTUAL
 ---
@@ -358,7 +321,7 @@ spec:
     istio: eastwestgateway
   servers:
   - hosts:
-    - cart.shop.mesh.internal
+    - cart.shop.svc.cluster.local
     port:
       name: tls
       number: 15443
@@ -450,9 +413,60 @@ spec:
         upstream_bind_config:
           socket_options:
           - description: TCP_USER_TIMEOUT
-            int_value: 7000
+            int_value: 30000
             level: 6
             name: 18
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        name: outbound|80||cart.shop.ingress.meshwright
+        service: cart.shop.ingress.meshwright
+      context: GATEWAY
+    patch:
+      operation: MERGE
+      value:
+        cluster_type:
+          name: envoy.clusters.aggregate
+          typed_config:
+            '@type': type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig
+            clusters:
+            - outbound|80||cart.shop.svc.cluster.local
+            - outbound|80|remote|cart.shop.ingress.meshwright
+        lb_policy: CLUSTER_PROVIDED
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        name: outbound|80|version-v1|cart.shop.ingress.meshwright
+        service: cart.shop.ingress.meshwright
+      context: GATEWAY
+    patch:
+      operation: MERGE
+      value:
+        cluster_type:
+          name: envoy.clusters.aggregate
+          typed_config:
+            '@type': type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig
+            clusters:
+            - outbound|80|version-v1|cart.shop.svc.cluster.local
+            - outbound|80|version-v1-on-remote--e3yauiaz|cart.shop.ingress.meshwright
+        lb_policy: CLUSTER_PROVIDED
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        name: outbound|80|version-v2|cart.shop.ingress.meshwright
+        service: cart.shop.ingress.meshwright
+      context: GATEWAY
+    patch:
+      operation: MERGE
+      value:
+        cluster_type:
+          name: envoy.clusters.aggregate
+          typed_config:
+            '@type': type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig
+            clusters:
+            - outbound|80|version-v2|cart.shop.svc.cluster.local
+            - outbound|80|version-v2-on-remote--owzjl3sd|cart.shop.ingress.meshwright
+        lb_policy: CLUSTER_PROVIDED
 ---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication

@@ -18,15 +18,19 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-gateway-uk5dl4tl4l5nd7sb
+  name: mw-shop-prod-reviews-vvasrh6vufzwmr5t
   namespace: istio-system
 spec:
   addresses:
   - 240.241.28.57
   endpoints:
-  - address: reviews.istio-system.svc.cluster.local
+  - address: 192.0.2.20
     labels:
       security.istio.io/tlsMode: istio
+    locality: us/us-1
+    network: net-b
+    ports:
+      http-9080: 15443
   exportTo:
   - .
   hosts:
@@ -45,13 +49,38 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-gateway-uk5dl4tl4l5nd7sb
+  name: mw-shop-prod-reviews-service-pq5pyyhs65v7rwem
   namespace: istio-system
 spec:
-  exportTo:
-  - .
-  host: reviews.istio-system.mesh.internal
+  host: reviews.istio-system.svc.cluster.local
+  subsets:
+  - name: remote
+    trafficPolicy:
+      connectionPool:
+        tcp:
+          connectTimeout: 10s
+      loadBalancer:
+        localityLbSetting:
+          enabled: false
+        simple: LEAST_REQUEST
+      outlierDetection:
+        consecutive5xxErrors: 0
+      tls:
+        mode: ISTIO_MUTUAL
   trafficPolicy:
+    connectionPool:
+      tcp:
+        connectTimeout: 2s
+    loadBalancer:
+      localityLbSetting:
+        enabled: false
+    outlierDetection:
+      consecutive5xxErrors: 0
+      consecutiveGatewayErrors: 5
+      consecutiveLocalOriginFailures: 2
+      maxEjectionPercent: 100
+      minHealthPercent: 1
+      splitExternalLocalOriginErrors: true
     tls:
       mode: ISTIO_MUTUAL
 ---
@@ -62,11 +91,56 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-service-pq5pyyhs65v7rwem
+  name: mw-shop-prod-reviews-vvasrh6vufzwmr5t
   namespace: istio-system
 spec:
-  host: reviews.istio-system.svc.cluster.local
+  exportTo:
+  - .
+  host: reviews.istio-system.mesh.internal
+  subsets:
+  - name: remote
   trafficPolicy:
+    connectionPool:
+      tcp:
+        connectTimeout: 2s
+        tcpKeepalive:
+          interval: 5s
+          probes: 3
+          time: 15s
+    loadBalancer:
+      localityLbSetting:
+        enabled: true
+    outlierDetection:
+      consecutive5xxErrors: 0
+      consecutiveGatewayErrors: 5
+      consecutiveLocalOriginFailures: 2
+      maxEjectionPercent: 100
+      minHealthPercent: 1
+      splitExternalLocalOriginErrors: true
+    portLevelSettings:
+    - connectionPool:
+        tcp:
+          connectTimeout: 2s
+          maxConnectionDuration: 30s
+          tcpKeepalive:
+            interval: 5s
+            probes: 3
+            time: 15s
+      loadBalancer:
+        localityLbSetting:
+          enabled: true
+      outlierDetection:
+        consecutive5xxErrors: 0
+        consecutiveGatewayErrors: 5
+        consecutiveLocalOriginFailures: 2
+        maxEjectionPercent: 100
+        minHealthPercent: 1
+        splitExternalLocalOriginErrors: true
+      port:
+        number: 9080
+      tls:
+        mode: ISTIO_MUTUAL
+        sni: outbound_.9080_.remote_.reviews.istio-system.svc.cluster.local
     tls:
       mode: ISTIO_MUTUAL
 ---
@@ -84,7 +158,7 @@ spec:
     istio: eastwestgateway
   servers:
   - hosts:
-    - reviews.istio-system.mesh.internal
+    - reviews.istio-system.svc.cluster.local
     port:
       name: tls
       number: 15443
@@ -99,14 +173,20 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-vvasrh6vufzwmr5t
+  name: mw-shop-prod-reviews-service-pq5pyyhs65v7rwem
   namespace: istio-system
 spec:
-  exportTo:
-  - .
   hosts:
-  - reviews.istio-system.mesh.internal
+  - reviews.istio-system.svc.cluster.local
   http:
+  - match:
+    - port: 9080
+      sourceNamespace: istio-system
+    route:
+    - destination:
+        host: reviews.istio-system.mesh.internal
+        port:
+          number: 9080
   - match:
     - port: 9080
     route:
@@ -114,3 +194,46 @@ spec:
         host: reviews.istio-system.svc.cluster.local
         port:
           number: 9080
+---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-reviews-vvasrh6vufzwmr5t
+  namespace: istio-system
+spec:
+  configPatches:
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        service: reviews.istio-system.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        upstream_bind_config:
+          socket_options:
+          - description: TCP_USER_TIMEOUT
+            int_value: 30000
+            level: 6
+            name: 18
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        name: outbound|9080||reviews.istio-system.mesh.internal
+        service: reviews.istio-system.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        cluster_type:
+          name: envoy.clusters.aggregate
+          typed_config:
+            '@type': type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig
+            clusters:
+            - outbound|9080||reviews.istio-system.svc.cluster.local
+            - outbound|9080|remote|reviews.istio-system.mesh.internal
+        lb_policy: CLUSTER_PROVIDED

@@ -18,36 +18,6 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-gateway-7wgvye6imc5go5zj
-  namespace: istio-system
-spec:
-  addresses:
-  - 240.241.159.152
-  endpoints:
-  - address: web.shop.svc.cluster.local
-    labels:
-      security.istio.io/tlsMode: istio
-  exportTo:
-  - .
-  hosts:
-  - web.shop.mesh.internal
-  location: MESH_INTERNAL
-  ports:
-  - name: http-80
-    number: 80
-    protocol: HTTP
-  - name: tls
-    number: 8443
-    protocol: TLS
-  resolution: DNS
----
-apiVersion: networking.istio.io/v1
-kind: ServiceEntry
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
-  labels:
-    app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-web-mxcji2xanxtqx7fc
   namespace: shop
 spec:
@@ -70,23 +40,6 @@ spec:
     number: 8443
     protocol: TLS
   resolution: DNS
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-gateway-7wgvye6imc5go5zj
-  namespace: istio-system
-spec:
-  exportTo:
-  - .
-  host: web.shop.mesh.internal
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -116,6 +69,11 @@ metadata:
   namespace: shop
 spec:
   host: web.shop.svc.cluster.local
+  subsets:
+  - name: remote
+    trafficPolicy:
+      tls:
+        mode: ISTIO_MUTUAL
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -176,7 +134,7 @@ spec:
     istio: eastwestgateway
   servers:
   - hosts:
-    - web.shop.mesh.internal
+    - web.shop.svc.cluster.local
     port:
       name: tls
       number: 32001
@@ -184,7 +142,7 @@ spec:
     tls:
       mode: AUTO_PASSTHROUGH
   - hosts:
-    - web.shop.mesh.internal
+    - web.shop.svc.cluster.local
     port:
       name: tls-1
       number: 15443

@@ -18,45 +18,15 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-gateway-uk5dl4tl4l5nd7sb
-  namespace: shop
-spec:
-  addresses:
-  - 240.241.83.116
-  exportTo:
-  - istio-system
-  hosts:
-  - reviews.shop.mesh.internal
-  location: MESH_INTERNAL
-  ports:
-  - name: gateway-9080
-    number: 9080
-    protocol: HTTP
-    targetPort: 8080
-  - name: gateway-7000
-    number: 7000
-    protocol: TCP
-  resolution: STATIC
-  workloadSelector:
-    labels:
-      app: reviews
----
-apiVersion: networking.istio.io/v1
-kind: ServiceEntry
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
-  labels:
-    app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-reviews-pods-tjsuzhnxt4z57om2
   namespace: shop
 spec:
   addresses:
-  - 240.241.83.116
+  - 192.0.0.8
   exportTo:
   - .
   hosts:
-  - reviews.shop.mesh.internal
+  - reviews.shop.pods.meshwright
   location: MESH_INTERNAL
   ports:
   - name: http-9080
@@ -86,7 +56,6 @@ spec:
   endpoints:
   - address: 192.0.2.20
     labels:
-      meshwright.io/remote: "true"
       security.istio.io/tlsMode: istio
     locality: us/us-1
     ports:
@@ -104,7 +73,7 @@ spec:
   - name: peer
     number: 7000
     protocol: TCP
-  resolution: STATIC
+  resolution: DNS
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -113,13 +82,27 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-gateway-uk5dl4tl4l5nd7sb
-  namespace: istio-system
+  name: mw-shop-prod-reviews-pods-tjsuzhnxt4z57om2
+  namespace: shop
 spec:
   exportTo:
   - .
-  host: reviews.shop.mesh.internal
+  host: reviews.shop.pods.meshwright
   trafficPolicy:
+    connectionPool:
+      tcp:
+        connectTimeout: 2s
+    loadBalancer:
+      localityLbSetting:
+        enabled: false
+      simple: LEAST_REQUEST
+    outlierDetection:
+      consecutive5xxErrors: 0
+      consecutiveGatewayErrors: 5
+      consecutiveLocalOriginFailures: 2
+      maxEjectionPercent: 100
+      minHealthPercent: 1
+      splitExternalLocalOriginErrors: true
     tls:
       mode: ISTIO_MUTUAL
 ---
@@ -134,6 +117,15 @@ metadata:
   namespace: shop
 spec:
   host: reviews.shop.svc.cluster.local
+  subsets:
+  - name: remote
+    trafficPolicy:
+      loadBalancer:
+        localityLbSetting:
+          enabled: false
+        simple: LEAST_REQUEST
+      tls:
+        mode: ISTIO_MUTUAL
   trafficPolicy:
     loadBalancer:
       simple: LEAST_REQUEST
@@ -153,19 +145,19 @@ spec:
   exportTo:
   - .
   host: reviews.shop.mesh.internal
+  subsets:
+  - name: remote
   trafficPolicy:
     connectionPool:
       tcp:
         connectTimeout: 2s
         tcpKeepalive:
-          interval: 1s
+          interval: 5s
           probes: 3
-          time: 4s
+          time: 15s
     loadBalancer:
       localityLbSetting:
         enabled: true
-        failoverPriority:
-        - meshwright.io/remote
       simple: LEAST_REQUEST
     outlierDetection:
       consecutive5xxErrors: 0
@@ -174,6 +166,54 @@ spec:
       maxEjectionPercent: 100
       minHealthPercent: 1
       splitExternalLocalOriginErrors: true
+    portLevelSettings:
+    - connectionPool:
+        tcp:
+          connectTimeout: 2s
+          maxConnectionDuration: 30s
+          tcpKeepalive:
+            interval: 5s
+            probes: 3
+            time: 15s
+      loadBalancer:
+        localityLbSetting:
+          enabled: true
+        simple: LEAST_REQUEST
+      outlierDetection:
+        consecutive5xxErrors: 0
+        consecutiveGatewayErrors: 5
+        consecutiveLocalOriginFailures: 2
+        maxEjectionPercent: 100
+        minHealthPercent: 1
+        splitExternalLocalOriginErrors: true
+      port:
+        number: 9080
+      tls:
+        mode: ISTIO_MUTUAL
+        sni: outbound_.9080_.remote_.reviews.shop.svc.cluster.local
+    - connectionPool:
+        tcp:
+          connectTimeout: 2s
+          tcpKeepalive:
+            interval: 5s
+            probes: 3
+            time: 15s
+      loadBalancer:
+        localityLbSetting:
+          enabled: true
+        simple: LEAST_REQUEST
+      outlierDetection:
+        consecutive5xxErrors: 0
+        consecutiveGatewayErrors: 5
+        consecutiveLocalOriginFailures: 2
+        maxEjectionPercent: 100
+        minHealthPercent: 1
+        splitExternalLocalOriginErrors: true
+      port:
+        number: 7000
+      tls:
+        mode: ISTIO_MUTUAL
+        sni: outbound_.7000_.remote_.reviews.shop.svc.cluster.local
     tls:
       mode: ISTIO_MUTUAL
 ---
@@ -191,7 +231,7 @@ spec:
     istio: eastwest
   servers:
   - hosts:
-    - reviews.shop.mesh.internal
+    - reviews.shop.svc.cluster.local
     port:
       name: tls
       number: 15443
@@ -221,9 +261,43 @@ spec:
         upstream_bind_config:
           socket_options:
           - description: TCP_USER_TIMEOUT
-            int_value: 7000
+            int_value: 30000
             level: 6
             name: 18
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        name: outbound|9080||reviews.shop.mesh.internal
+        service: reviews.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        cluster_type:
+          name: envoy.clusters.aggregate
+          typed_config:
+            '@type': type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig
+            clusters:
+            - outbound|9080||reviews.shop.pods.meshwright
+            - outbound|9080|remote|reviews.shop.mesh.internal
+        lb_policy: CLUSTER_PROVIDED
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        name: outbound|7000||reviews.shop.mesh.internal
+        service: reviews.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        cluster_type:
+          name: envoy.clusters.aggregate
+          typed_config:
+            '@type': type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig
+            clusters:
+            - outbound|7000||reviews.shop.pods.meshwright
+            - outbound|7000|remote|reviews.shop.mesh.internal
+        lb_policy: CLUSTER_PROVIDED
 ---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication

@@ -12,53 +12,6 @@ metadata:
 spec: {}
 ---
 apiVersion: networking.istio.io/v1
-kind: ServiceEntry
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-gateway-uk5dl4tl4l5nd7sb
-  namespace: shop
-spec:
-  addresses:
-  - 240.241.83.116
-  exportTo:
-  - istio-system
-  hosts:
-  - reviews.shop.mesh.internal
-  location: MESH_INTERNAL
-  ports:
-  - name: gateway-9080
-    number: 9080
-    protocol: HTTP
-    targetPort: 8080
-  - name: gateway-7000
-    number: 7000
-    protocol: TCP
-  resolution: STATIC
-  workloadSelector:
-    labels:
-      app: reviews
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-gateway-uk5dl4tl4l5nd7sb
-  namespace: istio-system
-spec:
-  exportTo:
-  - .
-  host: reviews.shop.mesh.internal
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
@@ -69,6 +22,15 @@ metadata:
   namespace: shop
 spec:
   host: reviews.shop.svc.cluster.local
+  subsets:
+  - name: remote
+    trafficPolicy:
+      loadBalancer:
+        localityLbSetting:
+          enabled: false
+        simple: LEAST_REQUEST
+      tls:
+        mode: ISTIO_MUTUAL
   trafficPolicy:
     loadBalancer:
       simple: LEAST_REQUEST
@@ -89,7 +51,7 @@ spec:
     istio: eastwest
   servers:
   - hosts:
-    - reviews.shop.mesh.internal
+    - reviews.shop.svc.cluster.local
     port:
       name: tls
       number: 15443

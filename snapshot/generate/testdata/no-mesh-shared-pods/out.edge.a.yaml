@@ -18,11 +18,15 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/dns
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-dns-pods-mfqs5cmymr6iztn7
+  name: mw-shop-prod-dns-3s3f25iw34liusjg
   namespace: shop
 spec:
   addresses:
   - 240.241.139.88
+  endpoints:
+  - address: dns.shop.svc.cluster.local
+    labels:
+      security.istio.io/tlsMode: istio
   exportTo:
   - .
   hosts:
@@ -32,11 +36,7 @@ spec:
   - name: tcp-53
     number: 53
     protocol: TCP
-    targetPort: 5353
-  resolution: STATIC
-  workloadSelector:
-    labels:
-      app: dns
+  resolution: DNS
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -69,6 +69,29 @@ spec:
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/dns
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-dns-3s3f25iw34liusjg
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  hosts:
+  - dns.shop.mesh.internal
+  tcp:
+  - match:
+    - port: 53
+    route:
+    - destination:
+        host: dns.shop.svc.cluster.local
+        port:
+          number: 53
 ---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication

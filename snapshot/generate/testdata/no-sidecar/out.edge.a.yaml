@@ -45,11 +45,13 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-pods-tjsuzhnxt4z57om2
+  name: mw-shop-prod-reviews-vvasrh6vufzwmr5t
   namespace: shop
 spec:
   addresses:
   - 240.241.83.116
+  endpoints:
+  - address: reviews.shop.svc.cluster.local
   exportTo:
   - .
   hosts:
@@ -59,11 +61,7 @@ spec:
   - name: http-9080
     number: 9080
     protocol: HTTP
-    targetPort: 8080
-  resolution: STATIC
-  workloadSelector:
-    labels:
-      app: reviews
+  resolution: DNS
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -96,3 +94,26 @@ spec:
   trafficPolicy:
     tls:
       mode: DISABLE
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-reviews-vvasrh6vufzwmr5t
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  hosts:
+  - reviews.shop.mesh.internal
+  http:
+  - match:
+    - port: 9080
+    route:
+    - destination:
+        host: reviews.shop.svc.cluster.local
+        port:
+          number: 9080

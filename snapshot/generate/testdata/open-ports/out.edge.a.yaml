@@ -71,11 +71,15 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/closed
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-closed-pods-yzg5zrkntjghqv2w
+  name: mw-shop-prod-closed-uxc2f6widcefm3yi
   namespace: shop
 spec:
   addresses:
   - 240.241.185.165
+  endpoints:
+  - address: closed.shop.svc.cluster.local
+    labels:
+      security.istio.io/tlsMode: istio
   exportTo:
   - .
   hosts:
@@ -85,11 +89,7 @@ spec:
   - name: http-80
     number: 80
     protocol: HTTP
-    targetPort: 8080
-  resolution: STATIC
-  workloadSelector:
-    labels:
-      app: closed
+  resolution: DNS
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -122,6 +122,29 @@ spec:
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/closed
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-closed-uxc2f6widcefm3yi
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  hosts:
+  - closed.shop.mesh.internal
+  http:
+  - match:
+    - port: 80
+    route:
+    - destination:
+        host: closed.shop.svc.cluster.local
+        port:
+          number: 80
 ---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication

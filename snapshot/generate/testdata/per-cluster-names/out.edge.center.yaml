@@ -161,27 +161,6 @@ metadata:
     meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-printer-alias-h7hmic3zmfzhxiob
-  namespace: shop
-spec:
-  exportTo:
-  - .
-  host: printer.shop.svc.cluster.local
-  trafficPolicy:
-    portLevelSettings:
-    - port:
-        number: 8080
-      tls:
-        mode: ISTIO_MUTUAL
-        sni: outbound_.8080_._.printer.shop.mesh.internal
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer
-  labels:
-    app.kubernetes.io/managed-by: meshwright
   name: mw-retail-prod-printer-on-edge-shop-1-ghal67m52466ute6
   namespace: shop
 spec:
@@ -191,22 +170,39 @@ spec:
   trafficPolicy:
     connectionPool:
       tcp:
+        connectTimeout: 2s
         tcpKeepalive:
-          interval: 10s
+          interval: 5s
           probes: 3
-          time: 30s
+          time: 15s
+    outlierDetection:
+      consecutive5xxErrors: 0
+      consecutiveGatewayErrors: 5
+      consecutiveLocalOriginFailures: 2
+      maxEjectionPercent: 100
+      minHealthPercent: 1
+      splitExternalLocalOriginErrors: true
     portLevelSettings:
     - connectionPool:
         tcp:
+          connectTimeout: 2s
+          maxConnectionDuration: 30s
           tcpKeepalive:
-            interval: 10s
+            interval: 5s
             probes: 3
-            time: 30s
+            time: 15s
+      outlierDetection:
+        consecutive5xxErrors: 0
+        consecutiveGatewayErrors: 5
+        consecutiveLocalOriginFailures: 2
+        maxEjectionPercent: 100
+        minHealthPercent: 1
+        splitExternalLocalOriginErrors: true
       port:
         number: 8080
       tls:
         mode: ISTIO_MUTUAL
-        sni: outbound_.8080_._.printer.shop.mesh.internal
+        sni: outbound_.8080_.remote_.printer.shop.svc.cluster.local
     tls:
       mode: ISTIO_MUTUAL
 ---
@@ -226,22 +222,39 @@ spec:
   trafficPolicy:
     connectionPool:
       tcp:
+        connectTimeout: 2s
         tcpKeepalive:
-          interval: 10s
+          interval: 5s
           probes: 3
-          time: 30s
+          time: 15s
+    outlierDetection:
+      consecutive5xxErrors: 0
+      consecutiveGatewayErrors: 5
+      consecutiveLocalOriginFailures: 2
+      maxEjectionPercent: 100
+      minHealthPercent: 1
+      splitExternalLocalOriginErrors: true
     portLevelSettings:
     - connectionPool:
         tcp:
+          connectTimeout: 2s
+          maxConnectionDuration: 30s
           tcpKeepalive:
-            interval: 10s
+            interval: 5s
             probes: 3
-            time: 30s
+            time: 15s
+      outlierDetection:
+        consecutive5xxErrors: 0
+        consecutiveGatewayErrors: 5
+        consecutiveLocalOriginFailures: 2
+        maxEjectionPercent: 100
+        minHealthPercent: 1
+        splitExternalLocalOriginErrors: true
       port:
         number: 8080
       tls:
         mode: ISTIO_MUTUAL
-        sni: outbound_.8080_._.printer.shop.mesh.internal
+        sni: outbound_.8080_.remote_.printer.shop.svc.cluster.local
     tls:
       mode: ISTIO_MUTUAL
 ---
@@ -263,9 +276,9 @@ spec:
       tcp:
         connectTimeout: 2s
         tcpKeepalive:
-          interval: 1s
+          interval: 5s
           probes: 3
-          time: 4s
+          time: 15s
     loadBalancer:
       localityLbSetting:
         enabled: true
@@ -276,6 +289,30 @@ spec:
       maxEjectionPercent: 100
       minHealthPercent: 1
       splitExternalLocalOriginErrors: true
+    portLevelSettings:
+    - connectionPool:
+        tcp:
+          connectTimeout: 2s
+          maxConnectionDuration: 30s
+          tcpKeepalive:
+            interval: 5s
+            probes: 3
+            time: 15s
+      loadBalancer:
+        localityLbSetting:
+          enabled: true
+      outlierDetection:
+        consecutive5xxErrors: 0
+        consecutiveGatewayErrors: 5
+        consecutiveLocalOriginFailures: 2
+        maxEjectionPercent: 100
+        minHealthPercent: 1
+        splitExternalLocalOriginErrors: true
+      port:
+        number: 8080
+      tls:
+        mode: ISTIO_MUTUAL
+        sni: outbound_.8080_.remote_.printer.shop.svc.cluster.local
     tls:
       mode: ISTIO_MUTUAL
 ---
@@ -324,6 +361,6 @@ spec:
         upstream_bind_config:
           socket_options:
           - description: TCP_USER_TIMEOUT
-            int_value: 7000
+            int_value: 30000
             level: 6
             name: 18

@@ -34,38 +34,15 @@ metadata:
     meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-printer-gateway-t4hhjaulz3yirvtq
+  name: mw-retail-prod-printer-tccpg3o2wzp33wxv
   namespace: shop
 spec:
   addresses:
   - 240.241.38.177
-  exportTo:
-  - istio-system
-  hosts:
-  - printer.shop.mesh.internal
-  location: MESH_INTERNAL
-  ports:
-  - name: gateway-8080
-    number: 8080
-    protocol: HTTP
-    targetPort: 8080
-  resolution: STATIC
-  workloadSelector:
+  endpoints:
+  - address: printer.shop.svc.cluster.local
     labels:
-      app: printer
----
-apiVersion: networking.istio.io/v1
-kind: ServiceEntry
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-printer-pods-7gyobozh44dkj4ie
-  namespace: shop
-spec:
-  addresses:
-  - 240.241.38.177
+      security.istio.io/tlsMode: istio
   exportTo:
   - .
   hosts:
@@ -75,28 +52,7 @@ spec:
   - name: http-8080
     number: 8080
     protocol: HTTP
-    targetPort: 8080
-  resolution: STATIC
-  workloadSelector:
-    labels:
-      app: printer
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-printer-gateway-t4hhjaulz3yirvtq
-  namespace: istio-system
-spec:
-  exportTo:
-  - .
-  host: printer.shop.mesh.internal
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
+  resolution: DNS
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -109,6 +65,11 @@ metadata:
   namespace: shop
 spec:
   host: printer.shop.svc.cluster.local
+  subsets:
+  - name: remote
+    trafficPolicy:
+      tls:
+        mode: ISTIO_MUTUAL
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -144,13 +105,36 @@ spec:
     istio: eastwestgateway
   servers:
   - hosts:
-    - printer.shop.mesh.internal
+    - printer.shop.svc.cluster.local
     port:
       name: tls
       number: 15443
       protocol: TLS
     tls:
       mode: AUTO_PASSTHROUGH
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-printer-tccpg3o2wzp33wxv
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  hosts:
+  - printer.shop.mesh.internal
+  http:
+  - match:
+    - port: 8080
+    route:
+    - destination:
+        host: printer.shop.svc.cluster.local
+        port:
+          number: 8080
 ---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication

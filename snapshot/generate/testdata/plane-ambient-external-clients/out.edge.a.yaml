@@ -97,6 +97,7 @@ spec:
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
+      sni: api.shop.svc.cluster.local
 ---
 apiVersion: networking.istio.io/v1
 kind: Gateway

@@ -98,6 +98,15 @@ metadata:
   namespace: shop
 spec:
   host: headless.shop.svc.cluster.local
+  subsets:
+  - name: remote
+    trafficPolicy:
+      loadBalancer:
+        localityLbSetting:
+          enabled: false
+        simple: LEAST_REQUEST
+      tls:
+        mode: ISTIO_MUTUAL
   trafficPolicy:
     loadBalancer:
       simple: RANDOM
@@ -118,7 +127,7 @@ spec:
     istio: eastwest
   servers:
   - hosts:
-    - headless.shop.mesh.internal
+    - headless.shop.svc.cluster.local
     port:
       name: tls
       number: 15443
@@ -924,6 +933,11 @@ metadata:
   namespace: shop
 spec:
   host: remote.shop.svc.cluster.local
+  subsets:
+  - name: remote
+    trafficPolicy:
+      tls:
+        mode: ISTIO_MUTUAL
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -942,7 +956,7 @@ spec:
     istio: eastwest
   servers:
   - hosts:
-    - remote.shop.mesh.internal
+    - remote.shop.svc.cluster.local
     port:
       name: tls
       number: 15443
@@ -1158,6 +1172,15 @@ metadata:
   namespace: shop
 spec:
   host: spread.shop.svc.cluster.local
+  subsets:
+  - name: remote
+    trafficPolicy:
+      loadBalancer:
+        localityLbSetting:
+          enabled: false
+        simple: LEAST_REQUEST
+      tls:
+        mode: ISTIO_MUTUAL
   trafficPolicy:
     loadBalancer:
       simple: RANDOM
@@ -1195,7 +1218,7 @@ spec:
     istio: eastwest
   servers:
   - hosts:
-    - spread.shop.mesh.internal
+    - spread.shop.svc.cluster.local
     port:
       name: tls
       number: 15443

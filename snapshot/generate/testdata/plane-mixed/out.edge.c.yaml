@@ -81,6 +81,15 @@ metadata:
   namespace: shop
 spec:
   host: spread.shop.svc.cluster.local
+  subsets:
+  - name: remote
+    trafficPolicy:
+      loadBalancer:
+        localityLbSetting:
+          enabled: false
+        simple: LEAST_REQUEST
+      tls:
+        mode: ISTIO_MUTUAL
   trafficPolicy:
     loadBalancer:
       simple: RANDOM
@@ -118,7 +127,7 @@ spec:
     istio: eastwest
   servers:
   - hosts:
-    - spread.shop.mesh.internal
+    - spread.shop.svc.cluster.local
     port:
       name: tls
       number: 15443

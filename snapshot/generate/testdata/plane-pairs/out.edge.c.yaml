@@ -12,50 +12,6 @@ metadata:
 spec: {}
 ---
 apiVersion: networking.istio.io/v1
-kind: ServiceEntry
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-gateway-5yihq2flfdok7pu7
-  namespace: istio-system
-spec:
-  addresses:
-  - 240.241.153.115
-  endpoints:
-  - address: cart.shop.svc.cluster.local
-    labels:
-      security.istio.io/tlsMode: istio
-  exportTo:
-  - .
-  hosts:
-  - cart.shop.mesh.internal
-  location: MESH_INTERNAL
-  ports:
-  - name: http-80
-    number: 80
-    protocol: HTTP
-  resolution: DNS
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-cart-gateway-5yihq2flfdok7pu7
-  namespace: istio-system
-spec:
-  exportTo:
-  - .
-  host: cart.shop.mesh.internal
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
@@ -66,6 +22,11 @@ metadata:
   namespace: shop
 spec:
   host: cart.shop.svc.cluster.local
+  subsets:
+  - name: remote
+    trafficPolicy:
+      tls:
+        mode: ISTIO_MUTUAL
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -84,7 +45,7 @@ spec:
     istio: gateway
   servers:
   - hosts:
-    - cart.shop.mesh.internal
+    - cart.shop.svc.cluster.local
     port:
       name: tls
       number: 15443

@@ -12,52 +12,6 @@ metadata:
 spec: {}
 ---
 apiVersion: networking.istio.io/v1
-kind: ServiceEntry
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-headless-gateway-dm2qds3hpuwla7kb
-  namespace: shop
-spec:
-  addresses:
-  - 240.241.176.243
-  exportTo:
-  - istio-system
-  hosts:
-  - headless.shop.mesh.internal
-  location: MESH_INTERNAL
-  ports:
-  - name: gateway-80
-    number: 80
-    protocol: HTTP
-    targetPort: 8080
-  resolution: STATIC
-  subjectAltNames:
-  - spiffe://cluster.local/ns/shop/sa/server
-  workloadSelector:
-    labels:
-      app: headless
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-headless-gateway-dm2qds3hpuwla7kb
-  namespace: istio-system
-spec:
-  exportTo:
-  - .
-  host: headless.shop.mesh.internal
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
@@ -68,6 +22,15 @@ metadata:
   namespace: shop
 spec:
   host: headless.shop.svc.cluster.local
+  subsets:
+  - name: remote
+    trafficPolicy:
+      loadBalancer:
+        localityLbSetting:
+          enabled: false
+        simple: LEAST_REQUEST
+      tls:
+        mode: ISTIO_MUTUAL
   trafficPolicy:
     loadBalancer:
       simple: RANDOM
@@ -88,7 +51,7 @@ spec:
     istio: eastwest
   servers:
   - hosts:
-    - headless.shop.mesh.internal
+    - headless.shop.svc.cluster.local
     port:
       name: tls
       number: 15443
@@ -183,11 +146,15 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/local
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-local-pods-hw6iq7ioezq3t44v
+  name: mw-shop-prod-local-zp2ppqd4hmfy5tg4
   namespace: shop
 spec:
   addresses:
   - 240.241.121.81
+  endpoints:
+  - address: local.shop.svc.cluster.local
+    labels:
+      security.istio.io/tlsMode: istio
   exportTo:
   - .
   hosts:
@@ -197,13 +164,9 @@ spec:
   - name: http-80
     number: 80
     protocol: HTTP
-    targetPort: 8080
-  resolution: STATIC
+  resolution: DNS
   subjectAltNames:
   - spiffe://cluster.local/ns/shop/sa/server
-  workloadSelector:
-    labels:
-      app: local
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -370,11 +333,13 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-plain-pods-b24tpd2k2pqtjjwf
+  name: mw-shop-prod-plain-edxlwhbav7lklfvh
   namespace: shop
 spec:
   addresses:
   - 240.241.177.69
+  endpoints:
+  - address: plain.shop.svc.cluster.local
   exportTo:
   - .
   hosts:
@@ -384,13 +349,9 @@ spec:
   - name: http-80
     number: 80
     protocol: HTTP
-    targetPort: 8080
-  resolution: STATIC
+  resolution: DNS
   subjectAltNames:
   - spiffe://cluster.local/ns/shop/sa/server
-  workloadSelector:
-    labels:
-      app: plain
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -428,6 +389,29 @@ spec:
     tls:
       mode: DISABLE
 ---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-plain-edxlwhbav7lklfvh
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  hosts:
+  - plain.shop.mesh.internal
+  http:
+  - match:
+    - port: 80
+    route:
+    - destination:
+        host: plain.shop.svc.cluster.local
+        port:
+          number: 80
+---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
@@ -451,11 +435,15 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-pods-hrex2hodnlpt2utf
+  name: mw-shop-prod-public-ilcssc6ey2n3tilu
   namespace: shop
 spec:
   addresses:
   - 240.241.169.204
+  endpoints:
+  - address: public.shop.svc.cluster.local
+    labels:
+      security.istio.io/tlsMode: istio
   exportTo:
   - .
   hosts:
@@ -465,13 +453,9 @@ spec:
   - name: http-80
     number: 80
     protocol: HTTP
-    targetPort: 8080
-  resolution: STATIC
+  resolution: DNS
   subjectAltNames:
   - spiffe://cluster.local/ns/shop/sa/server
-  workloadSelector:
-    labels:
-      app: public
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -543,6 +527,29 @@ spec:
   - shop.example.com
   http:
   - route:
+    - destination:
+        host: public.shop.svc.cluster.local
+        port:
+          number: 80
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-public-ilcssc6ey2n3tilu
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  hosts:
+  - public.shop.mesh.internal
+  http:
+  - match:
+    - port: 80
+    route:
     - destination:
         host: public.shop.svc.cluster.local
         port:
@@ -642,52 +649,6 @@ spec:
     - 203.0.113.1
 ---
 apiVersion: networking.istio.io/v1
-kind: ServiceEntry
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-remote-gateway-3ugqao5l3bm6pnxi
-  namespace: shop
-spec:
-  addresses:
-  - 240.241.129.36
-  exportTo:
-  - istio-system
-  hosts:
-  - remote.shop.mesh.internal
-  location: MESH_INTERNAL
-  ports:
-  - name: gateway-80
-    number: 80
-    protocol: HTTP
-    targetPort: 8080
-  resolution: STATIC
-  subjectAltNames:
-  - spiffe://cluster.local/ns/shop/sa/server
-  workloadSelector:
-    labels:
-      app: remote
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-remote-gateway-3ugqao5l3bm6pnxi
-  namespace: istio-system
-spec:
-  exportTo:
-  - .
-  host: remote.shop.mesh.internal
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
@@ -698,6 +659,11 @@ metadata:
   namespace: shop
 spec:
   host: remote.shop.svc.cluster.local
+  subsets:
+  - name: remote
+    trafficPolicy:
+      tls:
+        mode: ISTIO_MUTUAL
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -716,7 +682,7 @@ spec:
     istio: eastwest
   servers:
   - hosts:
-    - remote.shop.mesh.internal
+    - remote.shop.svc.cluster.local
     port:
       name: tls
       number: 15443
@@ -794,52 +760,6 @@ spec:
       app: remote
 ---
 apiVersion: networking.istio.io/v1
-kind: ServiceEntry
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-gateway-gi4i6sim4tpgwupv
-  namespace: shop
-spec:
-  addresses:
-  - 240.241.224.224
-  exportTo:
-  - istio-system
-  hosts:
-  - spread.shop.mesh.internal
-  location: MESH_INTERNAL
-  ports:
-  - name: gateway-80
-    number: 80
-    protocol: TCP
-    targetPort: 8080
-  resolution: STATIC
-  subjectAltNames:
-  - spiffe://cluster.local/ns/shop/sa/spread
-  workloadSelector:
-    labels:
-      app: spread
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-gateway-gi4i6sim4tpgwupv
-  namespace: istio-system
-spec:
-  exportTo:
-  - .
-  host: spread.shop.mesh.internal
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
@@ -850,6 +770,15 @@ metadata:
   namespace: shop
 spec:
   host: spread.shop.svc.cluster.local
+  subsets:
+  - name: remote
+    trafficPolicy:
+      loadBalancer:
+        localityLbSetting:
+          enabled: false
+        simple: LEAST_REQUEST
+      tls:
+        mode: ISTIO_MUTUAL
   trafficPolicy:
     loadBalancer:
       simple: RANDOM
@@ -870,7 +799,7 @@ spec:
     istio: eastwest
   servers:
   - hosts:
-    - spread.shop.mesh.internal
+    - spread.shop.svc.cluster.local
     port:
       name: tls
       number: 15443

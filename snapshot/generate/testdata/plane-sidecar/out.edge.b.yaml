@@ -73,27 +73,6 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-headless-alias-lkpxcltggvktihk6
-  namespace: shop
-spec:
-  exportTo:
-  - .
-  host: headless.shop.svc.cluster.local
-  trafficPolicy:
-    portLevelSettings:
-    - port:
-        number: 80
-      tls:
-        mode: ISTIO_MUTUAL
-        sni: outbound_.80_._.headless.shop.mesh.internal
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless
-  labels:
-    app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-headless-i4t3zbqsgau6g2nw
   namespace: shop
 spec:
@@ -103,12 +82,43 @@ spec:
   trafficPolicy:
     connectionPool:
       tcp:
+        connectTimeout: 2s
         tcpKeepalive:
-          interval: 10s
+          interval: 5s
           probes: 3
-          time: 30s
+          time: 15s
     loadBalancer:
       simple: RANDOM
+    outlierDetection:
+      consecutive5xxErrors: 0
+      consecutiveGatewayErrors: 5
+      consecutiveLocalOriginFailures: 2
+      maxEjectionPercent: 100
+      minHealthPercent: 1
+      splitExternalLocalOriginErrors: true
+    portLevelSettings:
+    - connectionPool:
+        tcp:
+          connectTimeout: 2s
+          maxConnectionDuration: 30s
+          tcpKeepalive:
+            interval: 5s
+            probes: 3
+            time: 15s
+      loadBalancer:
+        simple: RANDOM
+      outlierDetection:
+        consecutive5xxErrors: 0
+        consecutiveGatewayErrors: 5
+        consecutiveLocalOriginFailures: 2
+        maxEjectionPercent: 100
+        minHealthPercent: 1
+        splitExternalLocalOriginErrors: true
+      port:
+        number: 80
+      tls:
+        mode: ISTIO_MUTUAL
+        sni: outbound_.80_.remote_.headless.shop.svc.cluster.local
     tls:
       mode: ISTIO_MUTUAL
 ---
@@ -134,6 +144,32 @@ spec:
         host: headless.shop.mesh.internal
         port:
           number: 80
+---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-headless-i4t3zbqsgau6g2nw
+  namespace: shop
+spec:
+  configPatches:
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        service: headless.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        upstream_bind_config:
+          socket_options:
+          - description: TCP_USER_TIMEOUT
+            int_value: 30000
+            level: 6
+            name: 18
 ---
 apiVersion: networking.istio.io/v1
 kind: ServiceEntry
@@ -197,27 +233,6 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-remote-alias-6tkodh335daefejc
-  namespace: shop
-spec:
-  exportTo:
-  - .
-  host: remote.shop.svc.cluster.local
-  trafficPolicy:
-    portLevelSettings:
-    - port:
-        number: 80
-      tls:
-        mode: ISTIO_MUTUAL
-        sni: outbound_.80_._.remote.shop.mesh.internal
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
-  labels:
-    app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-remote-p5ij44sjwfqs7ww4
   namespace: shop
 spec:
@@ -227,10 +242,39 @@ spec:
   trafficPolicy:
     connectionPool:
       tcp:
+        connectTimeout: 2s
         tcpKeepalive:
-          interval: 10s
+          interval: 5s
           probes: 3
-          time: 30s
+          time: 15s
+    outlierDetection:
+      consecutive5xxErrors: 0
+      consecutiveGatewayErrors: 5
+      consecutiveLocalOriginFailures: 2
+      maxEjectionPercent: 100
+      minHealthPercent: 1
+      splitExternalLocalOriginErrors: true
+    portLevelSettings:
+    - connectionPool:
+        tcp:
+          connectTimeout: 2s
+          maxConnectionDuration: 30s
+          tcpKeepalive:
+            interval: 5s
+            probes: 3
+            time: 15s
+      outlierDetection:
+        consecutive5xxErrors: 0
+        consecutiveGatewayErrors: 5
+        consecutiveLocalOriginFailures: 2
+        maxEjectionPercent: 100
+        minHealthPercent: 1
+        splitExternalLocalOriginErrors: true
+      port:
+        number: 80
+      tls:
+        mode: ISTIO_MUTUAL
+        sni: outbound_.80_.remote_.remote.shop.svc.cluster.local
     tls:
       mode: ISTIO_MUTUAL
 ---
@@ -256,6 +300,32 @@ spec:
         host: remote.shop.mesh.internal
         port:
           number: 80
+---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-remote-p5ij44sjwfqs7ww4
+  namespace: shop
+spec:
+  configPatches:
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        service: remote.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        upstream_bind_config:
+          socket_options:
+          - description: TCP_USER_TIMEOUT
+            int_value: 30000
+            level: 6
+            name: 18
 ---
 apiVersion: networking.istio.io/v1
 kind: ServiceEntry
@@ -325,27 +395,6 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-alias-cddlej4t2odzaviu
-  namespace: shop
-spec:
-  exportTo:
-  - .
-  host: spread.shop.svc.cluster.local
-  trafficPolicy:
-    portLevelSettings:
-    - port:
-        number: 80
-      tls:
-        mode: ISTIO_MUTUAL
-        sni: outbound_.80_._.spread.shop.mesh.internal
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
-  labels:
-    app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-spread-wqwsnqynfyhzaztx
   namespace: shop
 spec:
@@ -357,9 +406,9 @@ spec:
       tcp:
         connectTimeout: 2s
         tcpKeepalive:
-          interval: 1s
+          interval: 5s
           probes: 3
-          time: 4s
+          time: 15s
     loadBalancer:
       localityLbSetting:
         enabled: true
@@ -371,6 +420,30 @@ spec:
       maxEjectionPercent: 100
       minHealthPercent: 1
       splitExternalLocalOriginErrors: true
+    portLevelSettings:
+    - connectionPool:
+        tcp:
+          connectTimeout: 2s
+          tcpKeepalive:
+            interval: 5s
+            probes: 3
+            time: 15s
+      loadBalancer:
+        localityLbSetting:
+          enabled: true
+        simple: RANDOM
+      outlierDetection:
+        consecutive5xxErrors: 0
+        consecutiveGatewayErrors: 5
+        consecutiveLocalOriginFailures: 2
+        maxEjectionPercent: 100
+        minHealthPercent: 1
+        splitExternalLocalOriginErrors: true
+      port:
+        number: 80
+      tls:
+        mode: ISTIO_MUTUAL
+        sni: outbound_.80_.remote_.spread.shop.svc.cluster.local
     tls:
       mode: ISTIO_MUTUAL
 ---
@@ -419,6 +492,6 @@ spec:
         upstream_bind_config:
           socket_options:
           - description: TCP_USER_TIMEOUT
-            int_value: 7000
+            int_value: 30000
             level: 6
             name: 18

@@ -12,52 +12,6 @@ metadata:
 spec: {}
 ---
 apiVersion: networking.istio.io/v1
-kind: ServiceEntry
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-gateway-gi4i6sim4tpgwupv
-  namespace: shop
-spec:
-  addresses:
-  - 240.241.224.224
-  exportTo:
-  - istio-system
-  hosts:
-  - spread.shop.mesh.internal
-  location: MESH_INTERNAL
-  ports:
-  - name: gateway-80
-    number: 80
-    protocol: TCP
-    targetPort: 8080
-  resolution: STATIC
-  subjectAltNames:
-  - spiffe://cluster.local/ns/shop/sa/spread
-  workloadSelector:
-    labels:
-      app: spread
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-spread-gateway-gi4i6sim4tpgwupv
-  namespace: istio-system
-spec:
-  exportTo:
-  - .
-  host: spread.shop.mesh.internal
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
@@ -68,6 +22,15 @@ metadata:
   namespace: shop
 spec:
   host: spread.shop.svc.cluster.local
+  subsets:
+  - name: remote
+    trafficPolicy:
+      loadBalancer:
+        localityLbSetting:
+          enabled: false
+        simple: LEAST_REQUEST
+      tls:
+        mode: ISTIO_MUTUAL
   trafficPolicy:
     loadBalancer:
       simple: RANDOM
@@ -88,7 +51,7 @@ spec:
     istio: eastwest
   servers:
   - hosts:
-    - spread.shop.mesh.internal
+    - spread.shop.svc.cluster.local
     port:
       name: tls
       number: 15443

@@ -19,11 +19,11 @@ metadata:
   labels:
     app.kubernetes.io/managed-by: meshwright
     istio.io/rev: canary
-  name: mw-shop-prod-reviews-gateway-uk5dl4tl4l5nd7sb
+  name: mw-shop-prod-reviews-gateway-re-pyq2t635bv5n4bsv
   namespace: istio-system
 spec:
   addresses:
-  - 240.241.83.116
+  - 192.0.0.8
   endpoints:
   - address: reviews.shop.svc.a.local
     labels:
@@ -31,7 +31,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - reviews.shop.mesh.internal
+  - reviews.shop.svc.cluster.local
   location: MESH_INTERNAL
   ports:
   - name: http-9080
@@ -47,12 +47,14 @@ metadata:
   labels:
     app.kubernetes.io/managed-by: meshwright
     istio.io/rev: canary
-  name: mw-shop-prod-reviews-gateway-uk5dl4tl4l5nd7sb
+  name: mw-shop-prod-reviews-gateway-re-pyq2t635bv5n4bsv
   namespace: istio-system
 spec:
   exportTo:
   - .
-  host: reviews.shop.mesh.internal
+  host: reviews.shop.svc.cluster.local
+  subsets:
+  - name: remote
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -88,7 +90,7 @@ spec:
     istio: eastwestgateway
   servers:
   - hosts:
-    - reviews.shop.mesh.internal
+    - reviews.shop.svc.cluster.local
     port:
       name: tls
       number: 15443

@@ -18,11 +18,11 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-gateway-uk5dl4tl4l5nd7sb
+  name: mw-shop-prod-reviews-gateway-re-pyq2t635bv5n4bsv
   namespace: istio-system
 spec:
   addresses:
-  - 240.241.83.116
+  - 192.0.0.8
   endpoints:
   - address: reviews.shop.svc.b.local
     labels:
@@ -30,7 +30,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - reviews.shop.mesh.internal
+  - reviews.shop.svc.cluster.local
   location: MESH_INTERNAL
   ports:
   - name: http-9080
@@ -54,9 +54,6 @@ spec:
   addresses:
   - 240.241.83.116
   endpoints:
-  - address: reviews.shop.svc.b.local
-    labels:
-      security.istio.io/tlsMode: istio
   - address: 192.0.2.10
     labels:
       security.istio.io/tlsMode: istio
@@ -83,12 +80,14 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-gateway-uk5dl4tl4l5nd7sb
+  name: mw-shop-prod-reviews-gateway-re-pyq2t635bv5n4bsv
   namespace: istio-system
 spec:
   exportTo:
   - .
-  host: reviews.shop.mesh.internal
+  host: reviews.shop.svc.cluster.local
+  subsets:
+  - name: remote
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -105,6 +104,19 @@ metadata:
 spec:
   host: reviews.shop.svc.b.local
   trafficPolicy:
+    connectionPool:
+      tcp:
+        connectTimeout: 2s
+    loadBalancer:
+      localityLbSetting:
+        enabled: false
+    outlierDetection:
+      consecutive5xxErrors: 0
+      consecutiveGatewayErrors: 5
+      consecutiveLocalOriginFailures: 2
+      maxEjectionPercent: 100
+      minHealthPercent: 1
+      splitExternalLocalOriginErrors: true
     tls:
       mode: ISTIO_MUTUAL
 ---
@@ -121,14 +133,16 @@ spec:
   exportTo:
   - .
   host: reviews.shop.mesh.internal
+  subsets:
+  - name: remote
   trafficPolicy:
     connectionPool:
       tcp:
         connectTimeout: 2s
         tcpKeepalive:
-          interval: 1s
+          interval: 5s
           probes: 3
-          time: 4s
+          time: 15s
     loadBalancer:
       localityLbSetting:
         enabled: true
@@ -139,6 +153,30 @@ spec:
       maxEjectionPercent: 100
       minHealthPercent: 1
       splitExternalLocalOriginErrors: true
+    portLevelSettings:
+    - connectionPool:
+        tcp:
+          connectTimeout: 2s
+          maxConnectionDuration: 30s
+          tcpKeepalive:
+            interval: 5s
+            probes: 3
+            time: 15s
+      loadBalancer:
+        localityLbSetting:
+          enabled: true
+      outlierDetection:
+        consecutive5xxErrors: 0
+        consecutiveGatewayErrors: 5
+        consecutiveLocalOriginFailures: 2
+        maxEjectionPercent: 100
+        minHealthPercent: 1
+        splitExternalLocalOriginErrors: true
+      port:
+        number: 9080
+      tls:
+        mode: ISTIO_MUTUAL
+        sni: outbound_.9080_.remote_.reviews.shop.svc.cluster.local
     tls:
       mode: ISTIO_MUTUAL
 ---
@@ -156,13 +194,42 @@ spec:
     istio: eastwestgateway
   servers:
   - hosts:
-    - reviews.shop.mesh.internal
+    - reviews.shop.svc.cluster.local
     port:
       name: tls
       number: 15443
       protocol: TLS
     tls:
       mode: AUTO_PASSTHROUGH
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-reviews-service-pq5pyyhs65v7rwem
+  namespace: shop
+spec:
+  hosts:
+  - reviews.shop.svc.b.local
+  http:
+  - match:
+    - port: 9080
+      sourceNamespace: shop
+    route:
+    - destination:
+        host: reviews.shop.mesh.internal
+        port:
+          number: 9080
+  - match:
+    - port: 9080
+    route:
+    - destination:
+        host: reviews.shop.svc.b.local
+        port:
+          number: 9080
 ---
 apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
@@ -186,9 +253,26 @@ spec:
         upstream_bind_config:
           socket_options:
           - description: TCP_USER_TIMEOUT
-            int_value: 7000
+            int_value: 30000
             level: 6
             name: 18
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        name: outbound|9080||reviews.shop.mesh.internal
+        service: reviews.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        cluster_type:
+          name: envoy.clusters.aggregate
+          typed_config:
+            '@type': type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig
+            clusters:
+            - outbound|9080||reviews.shop.svc.b.local
+            - outbound|9080|remote|reviews.shop.mesh.internal
+        lb_policy: CLUSTER_PROVIDED
 ---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication

@@ -81,28 +81,6 @@ metadata:
   labels:
     app.kubernetes.io/managed-by: meshwright
     istio.io/rev: stable
-  name: mw-shop-prod-reviews-alias-4x3cvxvdxyaagvrd
-  namespace: shop
-spec:
-  exportTo:
-  - .
-  host: reviews.shop.svc.c.local
-  trafficPolicy:
-    portLevelSettings:
-    - port:
-        number: 9080
-      tls:
-        mode: ISTIO_MUTUAL
-        sni: outbound_.9080_._.reviews.shop.mesh.internal
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-    istio.io/rev: stable
   name: mw-shop-prod-reviews-vvasrh6vufzwmr5t
   namespace: shop
 spec:
@@ -114,9 +92,9 @@ spec:
       tcp:
         connectTimeout: 2s
         tcpKeepalive:
-          interval: 1s
+          interval: 5s
           probes: 3
-          time: 4s
+          time: 15s
     loadBalancer:
       localityLbSetting:
         enabled: true
@@ -127,6 +105,30 @@ spec:
       maxEjectionPercent: 100
       minHealthPercent: 1
       splitExternalLocalOriginErrors: true
+    portLevelSettings:
+    - connectionPool:
+        tcp:
+          connectTimeout: 2s
+          maxConnectionDuration: 30s
+          tcpKeepalive:
+            interval: 5s
+            probes: 3
+            time: 15s
+      loadBalancer:
+        localityLbSetting:
+          enabled: true
+      outlierDetection:
+        consecutive5xxErrors: 0
+        consecutiveGatewayErrors: 5
+        consecutiveLocalOriginFailures: 2
+        maxEjectionPercent: 100
+        minHealthPercent: 1
+        splitExternalLocalOriginErrors: true
+      port:
+        number: 9080
+      tls:
+        mode: ISTIO_MUTUAL
+        sni: outbound_.9080_.remote_.reviews.shop.svc.cluster.local
     tls:
       mode: ISTIO_MUTUAL
 ---
@@ -177,6 +179,6 @@ spec:
         upstream_bind_config:
           socket_options:
           - description: TCP_USER_TIMEOUT
-            int_value: 7000
+            int_value: 30000
             level: 6
             name: 18

@@ -18,62 +18,8 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-gateway-uk5dl4tl4l5nd7sb
-  namespace: shop
-spec:
-  addresses:
-  - 240.241.83.116
-  exportTo:
-  - istio-system
-  hosts:
-  - reviews.shop.mesh.internal
-  location: MESH_INTERNAL
-  ports:
-  - name: gateway-9080
-    number: 9080
-    protocol: HTTP
-    targetPort: 9080
-  resolution: STATIC
-  workloadSelector:
-    labels:
-      app: reviews
----
-apiVersion: networking.istio.io/v1
-kind: ServiceEntry
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-pods-tjsuzhnxt4z57om2
-  namespace: shop
-spec:
-  addresses:
-  - 240.241.83.116
-  exportTo:
-  - front
-  hosts:
-  - reviews.shop.mesh.internal
-  location: MESH_INTERNAL
-  ports:
-  - name: http-9080
-    number: 9080
-    protocol: HTTP
-    targetPort: 9080
-  resolution: STATIC
-  workloadSelector:
-    labels:
-      app: reviews
----
-apiVersion: networking.istio.io/v1
-kind: ServiceEntry
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
-  labels:
-    app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-reviews-vvasrh6vufzwmr5t
-  namespace: shop
+  namespace: front
 spec:
   addresses:
   - 240.241.83.116
@@ -81,14 +27,13 @@ spec:
   - address: 192.0.2.20
     labels:
       meshwright.io/cluster: edge.b
-      meshwright.io/remote: "true"
       security.istio.io/tlsMode: istio
     locality: us/us-1
     network: net-b
     ports:
       http-9080: 15443
   exportTo:
-  - front
+  - .
   hosts:
   - reviews.shop.mesh.internal
   location: MESH_INTERNAL
@@ -96,7 +41,7 @@ spec:
   - name: http-9080
     number: 9080
     protocol: HTTP
-  resolution: STATIC
+  resolution: DNS
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -112,25 +57,46 @@ spec:
   - .
   host: reviews.shop.mesh.internal
   subsets:
-  - labels:
-      app: reviews
-    name: on-edge-a--i32mzjiy
+  - name: remote
   - labels:
       meshwright.io/cluster: edge.b
     name: version-v2-on-edge-b--mjzzdsyk
+    trafficPolicy:
+      portLevelSettings:
+      - connectionPool:
+          tcp:
+            connectTimeout: 2s
+            maxConnectionDuration: 30s
+            tcpKeepalive:
+              interval: 5s
+              probes: 3
+              time: 15s
+        loadBalancer:
+          localityLbSetting:
+            enabled: true
+        outlierDetection:
+          consecutive5xxErrors: 0
+          consecutiveGatewayErrors: 5
+          consecutiveLocalOriginFailures: 2
+          maxEjectionPercent: 100
+          minHealthPercent: 1
+          splitExternalLocalOriginErrors: true
+        port:
+          number: 9080
+        tls:
+          mode: ISTIO_MUTUAL
+          sni: outbound_.9080_.version-v2-on-remote--owzjl3sd_.reviews.shop.svc.cluster.local
   trafficPolicy:
     connectionPool:
       tcp:
         connectTimeout: 2s
         tcpKeepalive:
-          interval: 1s
+          interval: 5s
           probes: 3
-          time: 4s
+          time: 15s
     loadBalancer:
       localityLbSetting:
         enabled: true
-        failoverPriority:
-        - meshwright.io/remote
     outlierDetection:
       consecutive5xxErrors: 0
       consecutiveGatewayErrors: 5
@@ -138,29 +104,30 @@ spec:
       maxEjectionPercent: 100
       minHealthPercent: 1
       splitExternalLocalOriginErrors: true
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-gateway-uk5dl4tl4l5nd7sb
-  namespace: istio-system
-spec:
-  exportTo:
-  - .
-  host: reviews.shop.mesh.internal
-  subsets:
-  - name: on-edge-a--i32mzjiy
-  - name: on-edge-c--fvg2szj6
-  - labels:
-      version: v2
-    name: version-v2-on-edge-b--mjzzdsyk
-  trafficPolicy:
+    portLevelSettings:
+    - connectionPool:
+        tcp:
+          connectTimeout: 2s
+          maxConnectionDuration: 30s
+          tcpKeepalive:
+            interval: 5s
+            probes: 3
+            time: 15s
+      loadBalancer:
+        localityLbSetting:
+          enabled: true
+      outlierDetection:
+        consecutive5xxErrors: 0
+        consecutiveGatewayErrors: 5
+        consecutiveLocalOriginFailures: 2
+        maxEjectionPercent: 100
+        minHealthPercent: 1
+        splitExternalLocalOriginErrors: true
+      port:
+        number: 9080
+      tls:
+        mode: ISTIO_MUTUAL
+        sni: outbound_.9080_.remote_.reviews.shop.svc.cluster.local
     tls:
       mode: ISTIO_MUTUAL
 ---
@@ -176,10 +143,51 @@ metadata:
 spec:
   host: reviews.shop.svc.cluster.local
   subsets:
+  - name: remote
+    trafficPolicy:
+      connectionPool:
+        tcp:
+          connectTimeout: 10s
+      loadBalancer:
+        localityLbSetting:
+          enabled: false
+        simple: LEAST_REQUEST
+      outlierDetection:
+        consecutive5xxErrors: 0
+      tls:
+        mode: ISTIO_MUTUAL
   - labels:
       version: v2
     name: version-v2
+  - labels:
+      version: v2
+    name: version-v2-on-remote--owzjl3sd
+    trafficPolicy:
+      connectionPool:
+        tcp:
+          connectTimeout: 10s
+      loadBalancer:
+        localityLbSetting:
+          enabled: false
+        simple: LEAST_REQUEST
+      outlierDetection:
+        consecutive5xxErrors: 0
+      tls:
+        mode: ISTIO_MUTUAL
   trafficPolicy:
+    connectionPool:
+      tcp:
+        connectTimeout: 2s
+    loadBalancer:
+      localityLbSetting:
+        enabled: false
+    outlierDetection:
+      consecutive5xxErrors: 0
+      consecutiveGatewayErrors: 5
+      consecutiveLocalOriginFailures: 2
+      maxEjectionPercent: 100
+      minHealthPercent: 1
+      splitExternalLocalOriginErrors: true
     tls:
       mode: ISTIO_MUTUAL
 ---
@@ -197,7 +205,7 @@ spec:
     istio: eastwestgateway
   servers:
   - hosts:
-    - reviews.shop.mesh.internal
+    - reviews.shop.svc.cluster.local
     port:
       name: tls
       number: 15443
@@ -225,10 +233,9 @@ spec:
     name: shift
     route:
     - destination:
-        host: reviews.shop.mesh.internal
+        host: reviews.shop.svc.cluster.local
         port:
           number: 9080
-        subset: on-edge-a--i32mzjiy
       weight: 63
     - destination:
         host: reviews.shop.mesh.internal
@@ -256,10 +263,9 @@ spec:
     name: shift
     route:
     - destination:
-        host: reviews.shop.mesh.internal
+        host: reviews.shop.svc.cluster.local
         port:
           number: 9080
-        subset: on-edge-a--i32mzjiy
       weight: 63
     - destination:
         host: reviews.shop.mesh.internal
@@ -298,9 +304,26 @@ spec:
         upstream_bind_config:
           socket_options:
           - description: TCP_USER_TIMEOUT
-            int_value: 7000
+            int_value: 30000
             level: 6
             name: 18
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        name: outbound|9080||reviews.shop.mesh.internal
+        service: reviews.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        cluster_type:
+          name: envoy.clusters.aggregate
+          typed_config:
+            '@type': type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig
+            clusters:
+            - outbound|9080||reviews.shop.svc.cluster.local
+            - outbound|9080|remote|reviews.shop.mesh.internal
+        lb_policy: CLUSTER_PROVIDED
 ---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication

@@ -23,18 +23,37 @@ metadata:
 spec:
   host: reviews.shop.svc.cluster.local
   subsets:
+  - name: remote
+    trafficPolicy:
+      tls:
+        mode: ISTIO_MUTUAL
   - labels:
       app.kubernetes.io/version: "1.2"
     name: version-1-2--455chjii
   - labels:
       app.kubernetes.io/version: "1.2"
-    name: version-1-2-on-edge-a--fh6yvgz5
+    name: version-1-2-on-remote--hyyyvtfi
+    trafficPolicy:
+      tls:
+        mode: ISTIO_MUTUAL
   - labels:
       version: v1
     name: version-v1
   - labels:
+      version: v1
+    name: version-v1-on-remote--e3yauiaz
+    trafficPolicy:
+      tls:
+        mode: ISTIO_MUTUAL
+  - labels:
       version: v2
     name: version-v2
+  - labels:
+      version: v2
+    name: version-v2-on-remote--owzjl3sd
+    trafficPolicy:
+      tls:
+        mode: ISTIO_MUTUAL
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL

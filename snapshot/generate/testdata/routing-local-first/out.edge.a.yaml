@@ -18,33 +18,6 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-pods-tjsuzhnxt4z57om2
-  namespace: shop
-spec:
-  addresses:
-  - 240.241.83.116
-  exportTo:
-  - .
-  hosts:
-  - reviews.shop.mesh.internal
-  location: MESH_INTERNAL
-  ports:
-  - name: http-9080
-    number: 9080
-    protocol: HTTP
-    targetPort: 9080
-  resolution: STATIC
-  workloadSelector:
-    labels:
-      app: reviews
----
-apiVersion: networking.istio.io/v1
-kind: ServiceEntry
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
-  labels:
-    app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-reviews-vvasrh6vufzwmr5t
   namespace: shop
 spec:
@@ -53,18 +26,7 @@ spec:
   endpoints:
   - address: 192.0.2.20
     labels:
-      meshwright.io/remote: "true"
       security.istio.io/tlsMode: istio
-      version: v1
-    locality: us/us-1
-    network: net-b
-    ports:
-      http-9080: 15443
-  - address: 192.0.2.20
-    labels:
-      meshwright.io/remote: "true"
-      security.istio.io/tlsMode: istio
-      version: v2
     locality: us/us-1
     network: net-b
     ports:
@@ -78,7 +40,7 @@ spec:
   - name: http-9080
     number: 9080
     protocol: HTTP
-  resolution: STATIC
+  resolution: DNS
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -99,6 +61,19 @@ spec:
       version: v2
     name: version-v2
   trafficPolicy:
+    connectionPool:
+      tcp:
+        connectTimeout: 2s
+    loadBalancer:
+      localityLbSetting:
+        enabled: false
+    outlierDetection:
+      consecutive5xxErrors: 0
+      consecutiveGatewayErrors: 5
+      consecutiveLocalOriginFailures: 2
+      maxEjectionPercent: 100
+      minHealthPercent: 1
+      splitExternalLocalOriginErrors: true
     tls:
       mode: ISTIO_MUTUAL
 ---
@@ -116,25 +91,122 @@ spec:
   - .
   host: reviews.shop.mesh.internal
   subsets:
-  - labels:
-      version: v1
-    name: version-v1
-  - labels:
-      version: v2
-    name: version-v2
+  - name: remote
+  - name: version-v1
+    trafficPolicy:
+      portLevelSettings:
+      - connectionPool:
+          tcp:
+            connectTimeout: 2s
+            maxConnectionDuration: 30s
+            tcpKeepalive:
+              interval: 5s
+              probes: 3
+              time: 15s
+        loadBalancer:
+          localityLbSetting:
+            enabled: true
+        outlierDetection:
+          consecutive5xxErrors: 0
+          consecutiveGatewayErrors: 5
+          consecutiveLocalOriginFailures: 2
+          maxEjectionPercent: 100
+          minHealthPercent: 1
+          splitExternalLocalOriginErrors: true
+        port:
+          number: 9080
+        tls:
+          mode: ISTIO_MUTUAL
+          sni: outbound_.9080_.version-v1-on-remote--e3yauiaz_.reviews.shop.svc.cluster.local
+  - name: version-v1-on-remote--e3yauiaz
+    trafficPolicy:
+      portLevelSettings:
+      - connectionPool:
+          tcp:
+            connectTimeout: 2s
+            maxConnectionDuration: 30s
+            tcpKeepalive:
+              interval: 5s
+              probes: 3
+              time: 15s
+        loadBalancer:
+          localityLbSetting:
+            enabled: true
+        outlierDetection:
+          consecutive5xxErrors: 0
+          consecutiveGatewayErrors: 5
+          consecutiveLocalOriginFailures: 2
+          maxEjectionPercent: 100
+          minHealthPercent: 1
+          splitExternalLocalOriginErrors: true
+        port:
+          number: 9080
+        tls:
+          mode: ISTIO_MUTUAL
+          sni: outbound_.9080_.version-v1-on-remote--e3yauiaz_.reviews.shop.svc.cluster.local
+  - name: version-v2
+    trafficPolicy:
+      portLevelSettings:
+      - connectionPool:
+          tcp:
+            connectTimeout: 2s
+            maxConnectionDuration: 30s
+            tcpKeepalive:
+              interval: 5s
+              probes: 3
+              time: 15s
+        loadBalancer:
+          localityLbSetting:
+            enabled: true
+        outlierDetection:
+          consecutive5xxErrors: 0
+          consecutiveGatewayErrors: 5
+          consecutiveLocalOriginFailures: 2
+          maxEjectionPercent: 100
+          minHealthPercent: 1
+          splitExternalLocalOriginErrors: true
+        port:
+          number: 9080
+        tls:
+          mode: ISTIO_MUTUAL
+          sni: outbound_.9080_.version-v2-on-remote--owzjl3sd_.reviews.shop.svc.cluster.local
+  - name: version-v2-on-remote--owzjl3sd
+    trafficPolicy:
+      portLevelSettings:
+      - connectionPool:
+          tcp:
+            connectTimeout: 2s
+            maxConnectionDuration: 30s
+            tcpKeepalive:
+              interval: 5s
+              probes: 3
+              time: 15s
+        loadBalancer:
+          localityLbSetting:
+            enabled: true
+        outlierDetection:
+          consecutive5xxErrors: 0
+          consecutiveGatewayErrors: 5
+          consecutiveLocalOriginFailures: 2
+          maxEjectionPercent: 100
+          minHealthPercent: 1
+          splitExternalLocalOriginErrors: true
+        port:
+          number: 9080
+        tls:
+          mode: ISTIO_MUTUAL
+          sni: outbound_.9080_.version-v2-on-remote--owzjl3sd_.reviews.shop.svc.cluster.local
   trafficPolicy:
     connectionPool:
       tcp:
         connectTimeout: 2s
         tcpKeepalive:
-          interval: 1s
+          interval: 5s
           probes: 3
-          time: 4s
+          time: 15s
     loadBalancer:
       localityLbSetting:
         enabled: true
-        failoverPriority:
-        - meshwright.io/remote
     outlierDetection:
       consecutive5xxErrors: 0
       consecutiveGatewayErrors: 5
@@ -142,6 +214,30 @@ spec:
       maxEjectionPercent: 100
       minHealthPercent: 1
       splitExternalLocalOriginErrors: true
+    portLevelSettings:
+    - connectionPool:
+        tcp:
+          connectTimeout: 2s
+          maxConnectionDuration: 30s
+          tcpKeepalive:
+            interval: 5s
+            probes: 3
+            time: 15s
+      loadBalancer:
+        localityLbSetting:
+          enabled: true
+      outlierDetection:
+        consecutive5xxErrors: 0
+        consecutiveGatewayErrors: 5
+        consecutiveLocalOriginFailures: 2
+        maxEjectionPercent: 100
+        minHealthPercent: 1
+        splitExternalLocalOriginErrors: true
+      port:
+        number: 9080
+      tls:
+        mode: ISTIO_MUTUAL
+        sni: outbound_.9080_.remote_.reviews.shop.svc.cluster.local
     tls:
       mode: ISTIO_MUTUAL
 ---
@@ -246,9 +342,60 @@ spec:
         upstream_bind_config:
           socket_options:
           - description: TCP_USER_TIMEOUT
-            int_value: 7000
+            int_value: 30000
             level: 6
             name: 18
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        name: outbound|9080||reviews.shop.mesh.internal
+        service: reviews.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        cluster_type:
+          name: envoy.clusters.aggregate
+          typed_config:
+            '@type': type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig
+            clusters:
+            - outbound|9080||reviews.shop.svc.cluster.local
+            - outbound|9080|remote|reviews.shop.mesh.internal
+        lb_policy: CLUSTER_PROVIDED
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        name: outbound|9080|version-v1|reviews.shop.mesh.internal
+        service: reviews.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        cluster_type:
+          name: envoy.clusters.aggregate
+          typed_config:
+            '@type': type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig
+            clusters:
+            - outbound|9080|version-v1|reviews.shop.svc.cluster.local
+            - outbound|9080|version-v1-on-remote--e3yauiaz|reviews.shop.mesh.internal
+        lb_policy: CLUSTER_PROVIDED
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        name: outbound|9080|version-v2|reviews.shop.mesh.internal
+        service: reviews.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        cluster_type:
+          name: envoy.clusters.aggregate
+          typed_config:
+            '@type': type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig
+            clusters:
+            - outbound|9080|version-v2|reviews.shop.svc.cluster.local
+            - outbound|9080|version-v2-on-remote--owzjl3sd|reviews.shop.mesh.internal
+        lb_policy: CLUSTER_PROVIDED
 ---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication

@@ -39,33 +39,6 @@ spec:
   resolution: DNS
 ---
 apiVersion: networking.istio.io/v1
-kind: ServiceEntry
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/ratings
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-ratings-gateway-jfpgo6xssfcmansx
-  namespace: istio-system
-spec:
-  addresses:
-  - 240.241.198.194
-  endpoints:
-  - address: ratings.shop.svc.cluster.local
-    labels:
-      security.istio.io/tlsMode: istio
-  exportTo:
-  - .
-  hosts:
-  - ratings.shop.mesh.internal
-  location: MESH_INTERNAL
-  ports:
-  - name: http-9080
-    number: 9080
-    protocol: HTTP
-  resolution: DNS
----
-apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
@@ -89,27 +62,15 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/ratings
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-ratings-gateway-jfpgo6xssfcmansx
-  namespace: istio-system
-spec:
-  exportTo:
-  - .
-  host: ratings.shop.mesh.internal
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/ratings
-  labels:
-    app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-ratings-service-r6xhgpvykffgxqu5
   namespace: shop
 spec:
   host: ratings.shop.svc.cluster.local
+  subsets:
+  - name: remote
+    trafficPolicy:
+      tls:
+        mode: ISTIO_MUTUAL
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -128,7 +89,7 @@ spec:
     istio: eastwestgateway
   servers:
   - hosts:
-    - ratings.shop.mesh.internal
+    - ratings.shop.svc.cluster.local
     port:
       name: tls
       number: 15443
@@ -309,27 +270,6 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-alias-4x3cvxvdxyaagvrd
-  namespace: back
-spec:
-  exportTo:
-  - .
-  host: reviews.shop.svc.cluster.local
-  trafficPolicy:
-    portLevelSettings:
-    - port:
-        number: 9080
-      tls:
-        mode: ISTIO_MUTUAL
-        sni: outbound_.9080_._.reviews.shop.mesh.internal
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
-  labels:
-    app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-reviews-vvasrh6vufzwmr5t
   namespace: back
 spec:
@@ -339,10 +279,39 @@ spec:
   trafficPolicy:
     connectionPool:
       tcp:
+        connectTimeout: 2s
         tcpKeepalive:
-          interval: 10s
+          interval: 5s
           probes: 3
-          time: 30s
+          time: 15s
+    outlierDetection:
+      consecutive5xxErrors: 0
+      consecutiveGatewayErrors: 5
+      consecutiveLocalOriginFailures: 2
+      maxEjectionPercent: 100
+      minHealthPercent: 1
+      splitExternalLocalOriginErrors: true
+    portLevelSettings:
+    - connectionPool:
+        tcp:
+          connectTimeout: 2s
+          maxConnectionDuration: 30s
+          tcpKeepalive:
+            interval: 5s
+            probes: 3
+            time: 15s
+      outlierDetection:
+        consecutive5xxErrors: 0
+        consecutiveGatewayErrors: 5
+        consecutiveLocalOriginFailures: 2
+        maxEjectionPercent: 100
+        minHealthPercent: 1
+        splitExternalLocalOriginErrors: true
+      port:
+        number: 9080
+      tls:
+        mode: ISTIO_MUTUAL
+        sni: outbound_.9080_.remote_.reviews.shop.svc.cluster.local
     tls:
       mode: ISTIO_MUTUAL
 ---
@@ -353,27 +322,6 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-alias-4x3cvxvdxyaagvrd
-  namespace: front
-spec:
-  exportTo:
-  - .
-  host: reviews.shop.svc.cluster.local
-  trafficPolicy:
-    portLevelSettings:
-    - port:
-        number: 9080
-      tls:
-        mode: ISTIO_MUTUAL
-        sni: outbound_.9080_._.reviews.shop.mesh.internal
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
-  labels:
-    app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-reviews-vvasrh6vufzwmr5t
   namespace: front
 spec:
@@ -383,10 +331,39 @@ spec:
   trafficPolicy:
     connectionPool:
       tcp:
+        connectTimeout: 2s
         tcpKeepalive:
-          interval: 10s
+          interval: 5s
           probes: 3
-          time: 30s
+          time: 15s
+    outlierDetection:
+      consecutive5xxErrors: 0
+      consecutiveGatewayErrors: 5
+      consecutiveLocalOriginFailures: 2
+      maxEjectionPercent: 100
+      minHealthPercent: 1
+      splitExternalLocalOriginErrors: true
+    portLevelSettings:
+    - connectionPool:
+        tcp:
+          connectTimeout: 2s
+          maxConnectionDuration: 30s
+          tcpKeepalive:
+            interval: 5s
+            probes: 3
+            time: 15s
+      outlierDetection:
+        consecutive5xxErrors: 0
+        consecutiveGatewayErrors: 5
+        consecutiveLocalOriginFailures: 2
+        maxEjectionPercent: 100
+        minHealthPercent: 1
+        splitExternalLocalOriginErrors: true
+      port:
+        number: 9080
+      tls:
+        mode: ISTIO_MUTUAL
+        sni: outbound_.9080_.remote_.reviews.shop.svc.cluster.local
     tls:
       mode: ISTIO_MUTUAL
 ---
@@ -445,3 +422,55 @@ spec:
         host: reviews.shop.mesh.internal
         port:
           number: 9080
+---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-reviews-vvasrh6vufzwmr5t
+  namespace: back
+spec:
+  configPatches:
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        service: reviews.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        upstream_bind_config:
+          socket_options:
+          - description: TCP_USER_TIMEOUT
+            int_value: 30000
+            level: 6
+            name: 18
+---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-reviews-vvasrh6vufzwmr5t
+  namespace: front
+spec:
+  configPatches:
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        service: reviews.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        upstream_bind_config:
+          socket_options:
+          - description: TCP_USER_TIMEOUT
+            int_value: 30000
+            level: 6
+            name: 18

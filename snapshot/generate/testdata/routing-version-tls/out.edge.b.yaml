@@ -72,27 +72,6 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-alias-4x3cvxvdxyaagvrd
-  namespace: front
-spec:
-  exportTo:
-  - .
-  host: reviews.shop.svc.cluster.local
-  trafficPolicy:
-    portLevelSettings:
-    - port:
-        number: 9080
-      tls:
-        mode: ISTIO_MUTUAL
-        sni: outbound_.9080_._.reviews.shop.mesh.internal
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
-  labels:
-    app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-reviews-vvasrh6vufzwmr5t
   namespace: front
 spec:
@@ -101,14 +80,84 @@ spec:
   host: reviews.shop.mesh.internal
   subsets:
   - name: version-v1
+    trafficPolicy:
+      portLevelSettings:
+      - connectionPool:
+          tcp:
+            connectTimeout: 2s
+            tcpKeepalive:
+              interval: 5s
+              probes: 3
+              time: 15s
+        outlierDetection:
+          consecutive5xxErrors: 0
+          consecutiveGatewayErrors: 5
+          consecutiveLocalOriginFailures: 2
+          maxEjectionPercent: 100
+          minHealthPercent: 1
+          splitExternalLocalOriginErrors: true
+        port:
+          number: 9080
+        tls:
+          mode: ISTIO_MUTUAL
+          sni: outbound_.9080_.version-v1-on-remote--e3yauiaz_.reviews.shop.svc.cluster.local
   - name: version-v2
+    trafficPolicy:
+      portLevelSettings:
+      - connectionPool:
+          tcp:
+            connectTimeout: 2s
+            tcpKeepalive:
+              interval: 5s
+              probes: 3
+              time: 15s
+        outlierDetection:
+          consecutive5xxErrors: 0
+          consecutiveGatewayErrors: 5
+          consecutiveLocalOriginFailures: 2
+          maxEjectionPercent: 100
+          minHealthPercent: 1
+          splitExternalLocalOriginErrors: true
+        port:
+          number: 9080
+        tls:
+          mode: ISTIO_MUTUAL
+          sni: outbound_.9080_.version-v2-on-remote--owzjl3sd_.reviews.shop.svc.cluster.local
   trafficPolicy:
     connectionPool:
       tcp:
+        connectTimeout: 2s
         tcpKeepalive:
-          interval: 10s
+          interval: 5s
           probes: 3
-          time: 30s
+          time: 15s
+    outlierDetection:
+      consecutive5xxErrors: 0
+      consecutiveGatewayErrors: 5
+      consecutiveLocalOriginFailures: 2
+      maxEjectionPercent: 100
+      minHealthPercent: 1
+      splitExternalLocalOriginErrors: true
+    portLevelSettings:
+    - connectionPool:
+        tcp:
+          connectTimeout: 2s
+          tcpKeepalive:
+            interval: 5s
+            probes: 3
+            time: 15s
+      outlierDetection:
+        consecutive5xxErrors: 0
+        consecutiveGatewayErrors: 5
+        consecutiveLocalOriginFailures: 2
+        maxEjectionPercent: 100
+        minHealthPercent: 1
+        splitExternalLocalOriginErrors: true
+      port:
+        number: 9080
+      tls:
+        mode: ISTIO_MUTUAL
+        sni: outbound_.9080_.remote_.reviews.shop.svc.cluster.local
     tls:
       mode: ISTIO_MUTUAL
 ---
@@ -146,3 +195,29 @@ spec:
           number: 9080
         subset: version-v2
       weight: 10
+---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-reviews-vvasrh6vufzwmr5t
+  namespace: front
+spec:
+  configPatches:
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        service: reviews.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        upstream_bind_config:
+          socket_options:
+          - description: TCP_USER_TIMEOUT
+            int_value: 30000
+            level: 6
+            name: 18

@@ -24,14 +24,8 @@ spec:
   addresses:
   - 240.241.83.116
   endpoints:
-  - address: reviews.shop.svc.cluster.local
-    labels:
-      security.istio.io/tlsMode: istio
-    locality: eu/eu-1
-    weight: 67
   - address: 192.0.2.20
     labels:
-      meshwright.io/remote: "true"
       security.istio.io/tlsMode: istio
     locality: us/us-1
     network: net-b
@@ -50,32 +44,6 @@ spec:
   resolution: DNS
 ---
 apiVersion: networking.istio.io/v1
-kind: ServiceEntry
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-gateway-uk5dl4tl4l5nd7sb
-  namespace: shop
-spec:
-  addresses:
-  - 240.241.83.116
-  exportTo:
-  - istio-system
-  hosts:
-  - reviews.shop.mesh.internal
-  location: MESH_INTERNAL
-  ports:
-  - name: gateway-9080
-    number: 9080
-    protocol: HTTP
-  resolution: STATIC
-  workloadSelector:
-    labels:
-      app: reviews
----
-apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
@@ -89,60 +57,172 @@ spec:
   - .
   host: reviews.shop.mesh.internal
   subsets:
-  - labels:
-      meshwright.io/remote: "true"
-    name: version-v1
+  - name: failback
+  - name: remote
+  - name: version-v1
     trafficPolicy:
-      connectionPool:
-        tcp:
-          connectTimeout: 2s
-          tcpKeepalive:
-            interval: 1s
-            probes: 3
-            time: 4s
-      loadBalancer:
-        localityLbSetting:
-          enabled: false
-      outlierDetection:
-        consecutive5xxErrors: 0
-        consecutiveGatewayErrors: 5
-        consecutiveLocalOriginFailures: 2
-        maxEjectionPercent: 100
-        minHealthPercent: 1
-        splitExternalLocalOriginErrors: true
-      tls:
-        mode: ISTIO_MUTUAL
-  - labels:
-      meshwright.io/remote: "true"
-    name: version-v2
+      portLevelSettings:
+      - connectionPool:
+          tcp:
+            connectTimeout: 2s
+            maxConnectionDuration: 30s
+            tcpKeepalive:
+              interval: 5s
+              probes: 3
+              time: 15s
+        loadBalancer:
+          localityLbSetting:
+            enabled: false
+        outlierDetection:
+          consecutive5xxErrors: 0
+          consecutiveGatewayErrors: 5
+          consecutiveLocalOriginFailures: 2
+          maxEjectionPercent: 100
+          minHealthPercent: 1
+          splitExternalLocalOriginErrors: true
+        port:
+          number: 9080
+        tls:
+          mode: ISTIO_MUTUAL
+          sni: outbound_.9080_.version-v1-on-remote--e3yauiaz_.reviews.shop.svc.cluster.local
+  - name: version-v1-on-failback--xnwtgpxd
     trafficPolicy:
-      connectionPool:
-        tcp:
-          connectTimeout: 2s
-          tcpKeepalive:
-            interval: 1s
-            probes: 3
-            time: 4s
-      loadBalancer:
-        localityLbSetting:
-          enabled: false
-      outlierDetection:
-        consecutive5xxErrors: 0
-        consecutiveGatewayErrors: 5
-        consecutiveLocalOriginFailures: 2
-        maxEjectionPercent: 100
-        minHealthPercent: 1
-        splitExternalLocalOriginErrors: true
-      tls:
-        mode: ISTIO_MUTUAL
+      portLevelSettings:
+      - connectionPool:
+          tcp:
+            connectTimeout: 2s
+            maxConnectionDuration: 30s
+            tcpKeepalive:
+              interval: 5s
+              probes: 3
+              time: 15s
+        loadBalancer:
+          localityLbSetting:
+            enabled: false
+        outlierDetection:
+          consecutive5xxErrors: 0
+          consecutiveGatewayErrors: 5
+          consecutiveLocalOriginFailures: 2
+          maxEjectionPercent: 100
+          minHealthPercent: 1
+          splitExternalLocalOriginErrors: true
+        port:
+          number: 9080
+        tls:
+          mode: ISTIO_MUTUAL
+          sni: outbound_.9080_.version-v1-on-remote--e3yauiaz_.reviews.shop.svc.cluster.local
+  - name: version-v1-on-remote--e3yauiaz
+    trafficPolicy:
+      portLevelSettings:
+      - connectionPool:
+          tcp:
+            connectTimeout: 2s
+            maxConnectionDuration: 30s
+            tcpKeepalive:
+              interval: 5s
+              probes: 3
+              time: 15s
+        loadBalancer:
+          localityLbSetting:
+            enabled: false
+        outlierDetection:
+          consecutive5xxErrors: 0
+          consecutiveGatewayErrors: 5
+          consecutiveLocalOriginFailures: 2
+          maxEjectionPercent: 100
+          minHealthPercent: 1
+          splitExternalLocalOriginErrors: true
+        port:
+          number: 9080
+        tls:
+          mode: ISTIO_MUTUAL
+          sni: outbound_.9080_.version-v1-on-remote--e3yauiaz_.reviews.shop.svc.cluster.local
+  - name: version-v2
+    trafficPolicy:
+      portLevelSettings:
+      - connectionPool:
+          tcp:
+            connectTimeout: 2s
+            maxConnectionDuration: 30s
+            tcpKeepalive:
+              interval: 5s
+              probes: 3
+              time: 15s
+        loadBalancer:
+          localityLbSetting:
+            enabled: false
+        outlierDetection:
+          consecutive5xxErrors: 0
+          consecutiveGatewayErrors: 5
+          consecutiveLocalOriginFailures: 2
+          maxEjectionPercent: 100
+          minHealthPercent: 1
+          splitExternalLocalOriginErrors: true
+        port:
+          number: 9080
+        tls:
+          mode: ISTIO_MUTUAL
+          sni: outbound_.9080_.version-v2-on-remote--owzjl3sd_.reviews.shop.svc.cluster.local
+  - name: version-v2-on-failback--zvtrrqxj
+    trafficPolicy:
+      portLevelSettings:
+      - connectionPool:
+          tcp:
+            connectTimeout: 2s
+            maxConnectionDuration: 30s
+            tcpKeepalive:
+              interval: 5s
+              probes: 3
+              time: 15s
+        loadBalancer:
+          localityLbSetting:
+            enabled: false
+        outlierDetection:
+          consecutive5xxErrors: 0
+          consecutiveGatewayErrors: 5
+          consecutiveLocalOriginFailures: 2
+          maxEjectionPercent: 100
+          minHealthPercent: 1
+          splitExternalLocalOriginErrors: true
+        port:
+          number: 9080
+        tls:
+          mode: ISTIO_MUTUAL
+          sni: outbound_.9080_.version-v2-on-remote--owzjl3sd_.reviews.shop.svc.cluster.local
+  - name: version-v2-on-remote--owzjl3sd
+    trafficPolicy:
+      portLevelSettings:
+      - connectionPool:
+          tcp:
+            connectTimeout: 2s
+            maxConnectionDuration: 30s
+            tcpKeepalive:
+              interval: 5s
+              probes: 3
+              time: 15s
+        loadBalancer:
+          localityLbSetting:
+            enabled: false
+        outlierDetection:
+          consecutive5xxErrors: 0
+          consecutiveGatewayErrors: 5
+          consecutiveLocalOriginFailures: 2
+          maxEjectionPercent: 100
+          minHealthPercent: 1
+          splitExternalLocalOriginErrors: true
+        port:
+          number: 9080
+        tls:
+          mode: ISTIO_MUTUAL
+          sni: outbound_.9080_.version-v2-on-remote--owzjl3sd_.reviews.shop.svc.cluster.local
   trafficPolicy:
     connectionPool:
       tcp:
         connectTimeout: 2s
         tcpKeepalive:
-          interval: 1s
+          interval: 5s
           probes: 3
-          time: 4s
+          time: 15s
     loadBalancer:
       localityLbSetting:
         enabled: false
@@ -153,30 +233,30 @@ spec:
       maxEjectionPercent: 100
       minHealthPercent: 1
       splitExternalLocalOriginErrors: true
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-gateway-uk5dl4tl4l5nd7sb
-  namespace: istio-system
-spec:
-  exportTo:
-  - .
-  host: reviews.shop.mesh.internal
-  subsets:
-  - labels:
-      version: v1
-    name: version-v1
-  - labels:
-      version: v2
-    name: version-v2
-  trafficPolicy:
+    portLevelSettings:
+    - connectionPool:
+        tcp:
+          connectTimeout: 2s
+          maxConnectionDuration: 30s
+          tcpKeepalive:
+            interval: 5s
+            probes: 3
+            time: 15s
+      loadBalancer:
+        localityLbSetting:
+          enabled: false
+      outlierDetection:
+        consecutive5xxErrors: 0
+        consecutiveGatewayErrors: 5
+        consecutiveLocalOriginFailures: 2
+        maxEjectionPercent: 100
+        minHealthPercent: 1
+        splitExternalLocalOriginErrors: true
+      port:
+        number: 9080
+      tls:
+        mode: ISTIO_MUTUAL
+        sni: outbound_.9080_.remote_.reviews.shop.svc.cluster.local
     tls:
       mode: ISTIO_MUTUAL
 ---
@@ -192,13 +272,69 @@ metadata:
 spec:
   host: reviews.shop.svc.cluster.local
   subsets:
+  - name: remote
+    trafficPolicy:
+      connectionPool:
+        tcp:
+          connectTimeout: 10s
+      loadBalancer:
+        localityLbSetting:
+          enabled: false
+        simple: LEAST_REQUEST
+      outlierDetection:
+        consecutive5xxErrors: 0
+      tls:
+        mode: ISTIO_MUTUAL
   - labels:
       version: v1
     name: version-v1
   - labels:
+      version: v1
+    name: version-v1-on-remote--e3yauiaz
+    trafficPolicy:
+      connectionPool:
+        tcp:
+          connectTimeout: 10s
+      loadBalancer:
+        localityLbSetting:
+          enabled: false
+        simple: LEAST_REQUEST
+      outlierDetection:
+        consecutive5xxErrors: 0
+      tls:
+        mode: ISTIO_MUTUAL
+  - labels:
       version: v2
     name: version-v2
+  - labels:
+      version: v2
+    name: version-v2-on-remote--owzjl3sd
+    trafficPolicy:
+      connectionPool:
+        tcp:
+          connectTimeout: 10s
+      loadBalancer:
+        localityLbSetting:
+          enabled: false
+        simple: LEAST_REQUEST
+      outlierDetection:
+        consecutive5xxErrors: 0
+      tls:
+        mode: ISTIO_MUTUAL
   trafficPolicy:
+    connectionPool:
+      tcp:
+        connectTimeout: 2s
+    loadBalancer:
+      localityLbSetting:
+        enabled: false
+    outlierDetection:
+      consecutive5xxErrors: 0
+      consecutiveGatewayErrors: 5
+      consecutiveLocalOriginFailures: 2
+      maxEjectionPercent: 100
+      minHealthPercent: 1
+      splitExternalLocalOriginErrors: true
     tls:
       mode: ISTIO_MUTUAL
 ---
@@ -216,7 +352,7 @@ spec:
     istio: eastwestgateway
   servers:
   - hosts:
-    - reviews.shop.mesh.internal
+    - reviews.shop.svc.cluster.local
     port:
       name: tls
       number: 15443
@@ -244,7 +380,7 @@ spec:
     name: canary
     route:
     - destination:
-        host: reviews.shop.svc.cluster.local
+        host: reviews.shop.mesh.internal
         port:
           number: 9080
         subset: version-v1
@@ -253,10 +389,10 @@ spec:
         host: reviews.shop.mesh.internal
         port:
           number: 9080
-        subset: version-v1
+        subset: version-v1-on-failback--xnwtgpxd
       weight: 30
     - destination:
-        host: reviews.shop.svc.cluster.local
+        host: reviews.shop.mesh.internal
         port:
           number: 9080
         subset: version-v2
@@ -265,7 +401,7 @@ spec:
         host: reviews.shop.mesh.internal
         port:
           number: 9080
-        subset: version-v2
+        subset: version-v2-on-failback--zvtrrqxj
       weight: 3
 ---
 apiVersion: networking.istio.io/v1
@@ -287,7 +423,7 @@ spec:
     name: canary
     route:
     - destination:
-        host: reviews.shop.svc.cluster.local
+        host: reviews.shop.mesh.internal
         port:
           number: 9080
         subset: version-v1
@@ -296,10 +432,10 @@ spec:
         host: reviews.shop.mesh.internal
         port:
           number: 9080
-        subset: version-v1
+        subset: version-v1-on-failback--xnwtgpxd
       weight: 30
     - destination:
-        host: reviews.shop.svc.cluster.local
+        host: reviews.shop.mesh.internal
         port:
           number: 9080
         subset: version-v2
@@ -308,7 +444,7 @@ spec:
         host: reviews.shop.mesh.internal
         port:
           number: 9080
-        subset: version-v2
+        subset: version-v2-on-failback--zvtrrqxj
       weight: 3
   - match:
     - port: 9080
@@ -349,9 +485,111 @@ spec:
         upstream_bind_config:
           socket_options:
           - description: TCP_USER_TIMEOUT
-            int_value: 7000
+            int_value: 30000
             level: 6
             name: 18
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        name: outbound|9080||reviews.shop.mesh.internal
+        service: reviews.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        cluster_type:
+          name: envoy.clusters.aggregate
+          typed_config:
+            '@type': type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig
+            clusters:
+            - outbound|9080||reviews.shop.svc.cluster.local
+            - outbound|9080|remote|reviews.shop.mesh.internal
+        lb_policy: CLUSTER_PROVIDED
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        name: outbound|9080|failback|reviews.shop.mesh.internal
+        service: reviews.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        cluster_type:
+          name: envoy.clusters.aggregate
+          typed_config:
+            '@type': type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig
+            clusters:
+            - outbound|9080|remote|reviews.shop.mesh.internal
+            - outbound|9080||reviews.shop.svc.cluster.local
+        lb_policy: CLUSTER_PROVIDED
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        name: outbound|9080|version-v1|reviews.shop.mesh.internal
+        service: reviews.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        cluster_type:
+          name: envoy.clusters.aggregate
+          typed_config:
+            '@type': type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig
+            clusters:
+            - outbound|9080|version-v1|reviews.shop.svc.cluster.local
+            - outbound|9080|version-v1-on-remote--e3yauiaz|reviews.shop.mesh.internal
+        lb_policy: CLUSTER_PROVIDED
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        name: outbound|9080|version-v1-on-failback--xnwtgpxd|reviews.shop.mesh.internal
+        service: reviews.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        cluster_type:
+          name: envoy.clusters.aggregate
+          typed_config:
+            '@type': type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig
+            clusters:
+            - outbound|9080|version-v1-on-remote--e3yauiaz|reviews.shop.mesh.internal
+            - outbound|9080|version-v1|reviews.shop.svc.cluster.local
+        lb_policy: CLUSTER_PROVIDED
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        name: outbound|9080|version-v2|reviews.shop.mesh.internal
+        service: reviews.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        cluster_type:
+          name: envoy.clusters.aggregate
+          typed_config:
+            '@type': type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig
+            clusters:
+            - outbound|9080|version-v2|reviews.shop.svc.cluster.local
+            - outbound|9080|version-v2-on-remote--owzjl3sd|reviews.shop.mesh.internal
+        lb_policy: CLUSTER_PROVIDED
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        name: outbound|9080|version-v2-on-failback--zvtrrqxj|reviews.shop.mesh.internal
+        service: reviews.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        cluster_type:
+          name: envoy.clusters.aggregate
+          typed_config:
+            '@type': type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig
+            clusters:
+            - outbound|9080|version-v2-on-remote--owzjl3sd|reviews.shop.mesh.internal
+            - outbound|9080|version-v2|reviews.shop.svc.cluster.local
+        lb_policy: CLUSTER_PROVIDED
 ---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication

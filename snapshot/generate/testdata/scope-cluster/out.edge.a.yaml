@@ -35,11 +35,15 @@ metadata:
     meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-printer-pods-7gyobozh44dkj4ie
+  name: mw-retail-prod-printer-tccpg3o2wzp33wxv
   namespace: shop
 spec:
   addresses:
   - 240.241.38.177
+  endpoints:
+  - address: printer.shop.svc.cluster.local
+    labels:
+      security.istio.io/tlsMode: istio
   exportTo:
   - .
   hosts:
@@ -49,11 +53,7 @@ spec:
   - name: http-8080
     number: 8080
     protocol: HTTP
-    targetPort: 8080
-  resolution: STATIC
-  workloadSelector:
-    labels:
-      app: printer
+  resolution: DNS
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -86,6 +86,29 @@ spec:
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-printer-tccpg3o2wzp33wxv
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  hosts:
+  - printer.shop.mesh.internal
+  http:
+  - match:
+    - port: 8080
+    route:
+    - destination:
+        host: printer.shop.svc.cluster.local
+        port:
+          number: 8080
 ---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication

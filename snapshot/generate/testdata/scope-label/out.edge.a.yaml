@@ -12,50 +12,6 @@ metadata:
 spec: {}
 ---
 apiVersion: networking.istio.io/v1
-kind: ServiceEntry
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-gateway-o5amuab5ruojeo2p
-  namespace: shop
-spec:
-  addresses:
-  - 240.241.140.154
-  exportTo:
-  - istio-system
-  hosts:
-  - stock.shop.mesh.internal
-  location: MESH_INTERNAL
-  ports:
-  - name: gateway-8080
-    number: 8080
-    protocol: HTTP
-    targetPort: 8080
-  resolution: STATIC
-  workloadSelector:
-    labels:
-      app: stock
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-gateway-o5amuab5ruojeo2p
-  namespace: istio-system
-spec:
-  exportTo:
-  - .
-  host: stock.shop.mesh.internal
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
@@ -66,6 +22,11 @@ metadata:
   namespace: shop
 spec:
   host: stock.shop.svc.cluster.local
+  subsets:
+  - name: remote
+    trafficPolicy:
+      tls:
+        mode: ISTIO_MUTUAL
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -84,7 +45,7 @@ spec:
     istio: eastwestgateway
   servers:
   - hosts:
-    - stock.shop.mesh.internal
+    - stock.shop.svc.cluster.local
     port:
       name: tls
       number: 15443

@@ -73,27 +73,6 @@ metadata:
     meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-alias-cpavi2n6aebhxrxc
-  namespace: shop
-spec:
-  exportTo:
-  - .
-  host: stock.shop.svc.cluster.local
-  trafficPolicy:
-    portLevelSettings:
-    - port:
-        number: 8080
-      tls:
-        mode: ISTIO_MUTUAL
-        sni: outbound_.8080_._.stock.shop.mesh.internal
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
-  labels:
-    app.kubernetes.io/managed-by: meshwright
   name: mw-retail-prod-stock-exudkdkuliibqyd2
   namespace: shop
 spec:
@@ -103,10 +82,39 @@ spec:
   trafficPolicy:
     connectionPool:
       tcp:
+        connectTimeout: 2s
         tcpKeepalive:
-          interval: 10s
+          interval: 5s
           probes: 3
-          time: 30s
+          time: 15s
+    outlierDetection:
+      consecutive5xxErrors: 0
+      consecutiveGatewayErrors: 5
+      consecutiveLocalOriginFailures: 2
+      maxEjectionPercent: 100
+      minHealthPercent: 1
+      splitExternalLocalOriginErrors: true
+    portLevelSettings:
+    - connectionPool:
+        tcp:
+          connectTimeout: 2s
+          maxConnectionDuration: 30s
+          tcpKeepalive:
+            interval: 5s
+            probes: 3
+            time: 15s
+      outlierDetection:
+        consecutive5xxErrors: 0
+        consecutiveGatewayErrors: 5
+        consecutiveLocalOriginFailures: 2
+        maxEjectionPercent: 100
+        minHealthPercent: 1
+        splitExternalLocalOriginErrors: true
+      port:
+        number: 8080
+      tls:
+        mode: ISTIO_MUTUAL
+        sni: outbound_.8080_.remote_.stock.shop.svc.cluster.local
     tls:
       mode: ISTIO_MUTUAL
 ---
@@ -132,3 +140,29 @@ spec:
         host: stock.shop.mesh.internal
         port:
           number: 8080
+---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-stock-exudkdkuliibqyd2
+  namespace: shop
+spec:
+  configPatches:
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        service: stock.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        upstream_bind_config:
+          socket_options:
+          - description: TCP_USER_TIMEOUT
+            int_value: 30000
+            level: 6
+            name: 18

@@ -18,11 +18,15 @@ metadata:
     meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-pods-uuzfbw5cydkurgf5
+  name: mw-retail-prod-stock-exudkdkuliibqyd2
   namespace: shop
 spec:
   addresses:
   - 240.241.140.154
+  endpoints:
+  - address: stock.shop.svc.cluster.local
+    labels:
+      security.istio.io/tlsMode: istio
   exportTo:
   - .
   hosts:
@@ -32,11 +36,7 @@ spec:
   - name: http-8080
     number: 8080
     protocol: HTTP
-    targetPort: 8080
-  resolution: STATIC
-  workloadSelector:
-    labels:
-      app: stock
+  resolution: DNS
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -69,6 +69,29 @@ spec:
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-stock-exudkdkuliibqyd2
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  hosts:
+  - stock.shop.mesh.internal
+  http:
+  - match:
+    - port: 8080
+    route:
+    - destination:
+        host: stock.shop.svc.cluster.local
+        port:
+          number: 8080
 ---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication

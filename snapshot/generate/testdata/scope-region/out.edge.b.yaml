@@ -19,21 +19,20 @@ metadata:
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: mw-retail-prod-stock-failover-aoo4ekqtnzp6plwn
-  namespace: shop
+  namespace: istio-system
 spec:
   addresses:
   - 192.0.0.8
   endpoints:
   - address: 192.0.2.1
     labels:
-      meshwright.io/remote: "true"
       security.istio.io/tlsMode: istio
     locality: north/n1
     network: a
     ports:
       http-8080: 15443
   exportTo:
-  - istio-system
+  - .
   hosts:
   - stock.shop.ingress.meshwright
   location: MESH_INTERNAL
@@ -41,70 +40,10 @@ spec:
   - name: http-8080
     number: 8080
     protocol: HTTP
-  resolution: STATIC
+  resolution: DNS
   subjectAltNames:
   - spiffe://a.example/ns/shop/sa/stock
   - spiffe://b.example/ns/shop/sa/stock
----
-apiVersion: networking.istio.io/v1
-kind: ServiceEntry
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-failover-pods-t7zy5qusjsxk2pd3
-  namespace: shop
-spec:
-  addresses:
-  - 192.0.0.8
-  exportTo:
-  - istio-system
-  hosts:
-  - stock.shop.ingress.meshwright
-  location: MESH_INTERNAL
-  ports:
-  - name: http-8080
-    number: 8080
-    protocol: HTTP
-    targetPort: 8080
-  resolution: STATIC
-  subjectAltNames:
-  - spiffe://a.example/ns/shop/sa/stock
-  - spiffe://b.example/ns/shop/sa/stock
-  workloadSelector:
-    labels:
-      app: stock
----
-apiVersion: networking.istio.io/v1
-kind: ServiceEntry
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-gateway-o5amuab5ruojeo2p
-  namespace: shop
-spec:
-  addresses:
-  - 240.241.140.154
-  exportTo:
-  - istio-system
-  hosts:
-  - stock.shop.mesh.internal
-  location: MESH_INTERNAL
-  ports:
-  - name: gateway-8080
-    number: 8080
-    protocol: HTTP
-    targetPort: 8080
-  resolution: STATIC
-  subjectAltNames:
-  - spiffe://a.example/ns/shop/sa/stock
-  - spiffe://b.example/ns/shop/sa/stock
-  workloadSelector:
-    labels:
-      app: stock
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -120,69 +59,18 @@ spec:
   - .
   host: stock.shop.ingress.meshwright
   subsets:
-  - labels:
-      app: stock
-    name: on-edge-b--z3pribfu
-    trafficPolicy:
-      connectionPool:
-        tcp:
-          connectTimeout: 2s
-          tcpKeepalive:
-            interval: 1s
-            probes: 3
-            time: 4s
-      loadBalancer:
-        localityLbSetting:
-          enabled: true
-          failoverPriority:
-          - meshwright.io/remote
-      outlierDetection:
-        consecutive5xxErrors: 0
-        consecutiveGatewayErrors: 5
-        consecutiveLocalOriginFailures: 2
-        maxEjectionPercent: 100
-        minHealthPercent: 1
-        splitExternalLocalOriginErrors: true
-      portLevelSettings:
-      - connectionPool:
-          tcp:
-            connectTimeout: 2s
-            tcpKeepalive:
-              interval: 1s
-              probes: 3
-              time: 4s
-        loadBalancer:
-          localityLbSetting:
-            enabled: true
-            failoverPriority:
-            - meshwright.io/remote
-        outlierDetection:
-          consecutive5xxErrors: 0
-          consecutiveGatewayErrors: 5
-          consecutiveLocalOriginFailures: 2
-          maxEjectionPercent: 100
-          minHealthPercent: 1
-          splitExternalLocalOriginErrors: true
-        port:
-          number: 8080
-        tls:
-          mode: ISTIO_MUTUAL
-          sni: outbound_.8080_.on-edge-b--z3pribfu_.stock.shop.mesh.internal
-      tls:
-        mode: ISTIO_MUTUAL
+  - name: remote
   trafficPolicy:
     connectionPool:
       tcp:
         connectTimeout: 2s
         tcpKeepalive:
-          interval: 1s
+          interval: 5s
           probes: 3
-          time: 4s
+          time: 15s
     loadBalancer:
       localityLbSetting:
         enabled: true
-        failoverPriority:
-        - meshwright.io/remote
     outlierDetection:
       consecutive5xxErrors: 0
       consecutiveGatewayErrors: 5
@@ -194,15 +82,14 @@ spec:
     - connectionPool:
         tcp:
           connectTimeout: 2s
+          maxConnectionDuration: 30s
           tcpKeepalive:
-            interval: 1s
+            interval: 5s
             probes: 3
-            time: 4s
+            time: 15s
       loadBalancer:
         localityLbSetting:
           enabled: true
-          failoverPriority:
-          - meshwright.io/remote
       outlierDetection:
         consecutive5xxErrors: 0
         consecutiveGatewayErrors: 5
@@ -214,26 +101,7 @@ spec:
         number: 8080
       tls:
         mode: ISTIO_MUTUAL
-        sni: outbound_.8080_._.stock.shop.mesh.internal
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-stock-gateway-o5amuab5ruojeo2p
-  namespace: istio-system
-spec:
-  exportTo:
-  - .
-  host: stock.shop.mesh.internal
-  subsets:
-  - name: on-edge-b--z3pribfu
-  trafficPolicy:
+        sni: outbound_.8080_.remote_.stock.shop.svc.cluster.local
     tls:
       mode: ISTIO_MUTUAL
 ---
@@ -248,7 +116,34 @@ metadata:
   namespace: shop
 spec:
   host: stock.shop.svc.cluster.local
+  subsets:
+  - name: remote
+    trafficPolicy:
+      connectionPool:
+        tcp:
+          connectTimeout: 10s
+      loadBalancer:
+        localityLbSetting:
+          enabled: false
+        simple: LEAST_REQUEST
+      outlierDetection:
+        consecutive5xxErrors: 0
+      tls:
+        mode: ISTIO_MUTUAL
   trafficPolicy:
+    connectionPool:
+      tcp:
+        connectTimeout: 2s
+    loadBalancer:
+      localityLbSetting:
+        enabled: false
+    outlierDetection:
+      consecutive5xxErrors: 0
+      consecutiveGatewayErrors: 5
+      consecutiveLocalOriginFailures: 2
+      maxEjectionPercent: 100
+      minHealthPercent: 1
+      splitExternalLocalOriginErrors: true
     tls:
       mode: ISTIO_MUTUAL
 ---
@@ -286,7 +181,7 @@ spec:
     istio: eastwestgateway
   servers:
   - hosts:
-    - stock.shop.mesh.internal
+    - stock.shop.svc.cluster.local
     port:
       name: tls
       number: 15443
@@ -317,10 +212,9 @@ spec:
     name: reports
     route:
     - destination:
-        host: stock.shop.ingress.meshwright
+        host: stock.shop.svc.cluster.local
         port:
           number: 8080
-        subset: on-edge-b--z3pribfu
   - route:
     - destination:
         host: stock.shop.ingress.meshwright
@@ -380,9 +274,26 @@ spec:
         upstream_bind_config:
           socket_options:
           - description: TCP_USER_TIMEOUT
-            int_value: 7000
+            int_value: 30000
             level: 6
             name: 18
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        name: outbound|8080||stock.shop.ingress.meshwright
+        service: stock.shop.ingress.meshwright
+      context: GATEWAY
+    patch:
+      operation: MERGE
+      value:
+        cluster_type:
+          name: envoy.clusters.aggregate
+          typed_config:
+            '@type': type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig
+            clusters:
+            - outbound|8080||stock.shop.svc.cluster.local
+            - outbound|8080|remote|stock.shop.ingress.meshwright
+        lb_policy: CLUSTER_PROVIDED
 ---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication

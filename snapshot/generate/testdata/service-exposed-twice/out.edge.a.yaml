@@ -27,50 +27,6 @@ metadata:
 type: kubernetes.io/tls
 ---
 apiVersion: networking.istio.io/v1
-kind: ServiceEntry
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/mesh
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-mesh-gateway-sdvjhpu5uitki4ne
-  namespace: istio-system
-spec:
-  addresses:
-  - 240.241.153.115
-  endpoints:
-  - address: cart.shop.svc.cluster.local
-    labels:
-      security.istio.io/tlsMode: istio
-  exportTo:
-  - .
-  hosts:
-  - cart.shop.mesh.internal
-  location: MESH_INTERNAL
-  ports:
-  - name: http-8000
-    number: 8000
-    protocol: HTTP
-  resolution: DNS
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/mesh
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-mesh-gateway-sdvjhpu5uitki4ne
-  namespace: istio-system
-spec:
-  exportTo:
-  - .
-  host: cart.shop.mesh.internal
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
@@ -81,6 +37,11 @@ metadata:
   namespace: shop
 spec:
   host: cart.shop.svc.cluster.local
+  subsets:
+  - name: remote
+    trafficPolicy:
+      tls:
+        mode: ISTIO_MUTUAL
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -122,7 +83,7 @@ spec:
     istio: eastwestgateway
   servers:
   - hosts:
-    - cart.shop.mesh.internal
+    - cart.shop.svc.cluster.local
     port:
       name: tls
       number: 15443

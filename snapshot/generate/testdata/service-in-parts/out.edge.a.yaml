@@ -19,7 +19,7 @@ metadata:
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-db-25latrvdywdka6gb
-  namespace: istio-system
+  namespace: shop
 spec:
   addresses:
   - 240.241.153.115
@@ -28,7 +28,7 @@ spec:
     labels:
       security.istio.io/tlsMode: istio
   exportTo:
-  - shop
+  - .
   hosts:
   - cart.shop.mesh.internal
   location: MESH_INTERNAL
@@ -43,60 +43,6 @@ spec:
     number: 9090
     protocol: HTTP
   resolution: DNS
----
-apiVersion: networking.istio.io/v1
-kind: ServiceEntry
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/db
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-db-gateway-dhcpceny4thraqhk
-  namespace: shop
-spec:
-  addresses:
-  - 240.241.153.115
-  exportTo:
-  - istio-system
-  hosts:
-  - cart.shop.mesh.internal
-  location: MESH_INTERNAL
-  ports:
-  - name: gateway-5432
-    number: 5432
-    protocol: TCP
-  - name: gateway-80
-    number: 80
-    protocol: HTTP
-    targetPort: 8080
-  - name: gateway-9090
-    number: 9090
-    protocol: HTTP
-  resolution: STATIC
-  workloadSelector:
-    labels:
-      app: cart
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/db
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-db-gateway-dhcpceny4thraqhk
-  namespace: istio-system
-spec:
-  exportTo:
-  - .
-  host: cart.shop.mesh.internal
-  subsets:
-  - labels:
-      version: v2
-    name: version-v2
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -135,9 +81,37 @@ metadata:
 spec:
   host: cart.shop.svc.cluster.local
   subsets:
+  - name: remote
+    trafficPolicy:
+      connectionPool:
+        tcp:
+          connectTimeout: 10s
+      loadBalancer:
+        localityLbSetting:
+          enabled: false
+        simple: LEAST_REQUEST
+      outlierDetection:
+        consecutive5xxErrors: 0
+      tls:
+        mode: ISTIO_MUTUAL
   - labels:
       version: v2
     name: version-v2
+  - labels:
+      version: v2
+    name: version-v2-on-remote--owzjl3sd
+    trafficPolicy:
+      connectionPool:
+        tcp:
+          connectTimeout: 10s
+      loadBalancer:
+        localityLbSetting:
+          enabled: false
+        simple: LEAST_REQUEST
+      outlierDetection:
+        consecutive5xxErrors: 0
+      tls:
+        mode: ISTIO_MUTUAL
   trafficPolicy:
     connectionPool:
       tcp:
@@ -163,7 +137,7 @@ spec:
     istio: eastwestgateway
   servers:
   - hosts:
-    - cart.shop.mesh.internal
+    - cart.shop.svc.cluster.local
     port:
       name: tls
       number: 15443

@@ -91,52 +91,165 @@ spec:
   host: cart.shop.mesh.internal
   subsets:
   - name: version-v2
+    trafficPolicy:
+      portLevelSettings:
+      - connectionPool:
+          tcp:
+            connectTimeout: 2s
+            maxConnections: 9
+            tcpKeepalive:
+              interval: 5s
+              probes: 3
+              time: 15s
+        loadBalancer:
+          simple: LEAST_REQUEST
+        outlierDetection:
+          consecutive5xxErrors: 0
+          consecutiveGatewayErrors: 5
+          consecutiveLocalOriginFailures: 2
+          maxEjectionPercent: 100
+          minHealthPercent: 1
+          splitExternalLocalOriginErrors: true
+        port:
+          number: 5432
+        tls:
+          mode: ISTIO_MUTUAL
+          sni: outbound_.5432_.version-v2-on-remote--owzjl3sd_.cart.shop.svc.cluster.local
+      - connectionPool:
+          tcp:
+            connectTimeout: 2s
+            maxConnectionDuration: 30s
+            maxConnections: 9
+            tcpKeepalive:
+              interval: 5s
+              probes: 3
+              time: 15s
+        loadBalancer:
+          simple: LEAST_REQUEST
+        outlierDetection:
+          consecutive5xxErrors: 0
+          consecutiveGatewayErrors: 5
+          consecutiveLocalOriginFailures: 2
+          maxEjectionPercent: 100
+          minHealthPercent: 1
+          splitExternalLocalOriginErrors: true
+        port:
+          number: 80
+        tls:
+          mode: ISTIO_MUTUAL
+          sni: outbound_.80_.version-v2-on-remote--owzjl3sd_.cart.shop.svc.cluster.local
+      - connectionPool:
+          tcp:
+            connectTimeout: 2s
+            maxConnectionDuration: 30s
+            maxConnections: 9
+            tcpKeepalive:
+              interval: 5s
+              probes: 3
+              time: 15s
+        loadBalancer:
+          simple: LEAST_REQUEST
+        outlierDetection:
+          consecutive5xxErrors: 0
+          consecutiveGatewayErrors: 5
+          consecutiveLocalOriginFailures: 2
+          maxEjectionPercent: 100
+          minHealthPercent: 1
+          splitExternalLocalOriginErrors: true
+        port:
+          number: 9090
+        tls:
+          mode: ISTIO_MUTUAL
+          sni: outbound_.9090_.version-v2-on-remote--owzjl3sd_.cart.shop.svc.cluster.local
   trafficPolicy:
     connectionPool:
       tcp:
+        connectTimeout: 2s
         maxConnections: 9
         tcpKeepalive:
-          interval: 10s
+          interval: 5s
           probes: 3
-          time: 30s
+          time: 15s
     loadBalancer:
       simple: LEAST_REQUEST
     outlierDetection:
       consecutive5xxErrors: 0
       consecutiveGatewayErrors: 5
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/db
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-db-alias-iyyytkxjtv34ekth
-  namespace: shop
-spec:
-  exportTo:
-  - .
-  host: cart.shop.svc.cluster.local
-  trafficPolicy:
+      consecutiveLocalOriginFailures: 2
+      maxEjectionPercent: 100
+      minHealthPercent: 1
+      splitExternalLocalOriginErrors: true
     portLevelSettings:
-    - port:
+    - connectionPool:
+        tcp:
+          connectTimeout: 2s
+          maxConnections: 9
+          tcpKeepalive:
+            interval: 5s
+            probes: 3
+            time: 15s
+      loadBalancer:
+        simple: LEAST_REQUEST
+      outlierDetection:
+        consecutive5xxErrors: 0
+        consecutiveGatewayErrors: 5
+        consecutiveLocalOriginFailures: 2
+        maxEjectionPercent: 100
+        minHealthPercent: 1
+        splitExternalLocalOriginErrors: true
+      port:
         number: 5432
       tls:
         mode: ISTIO_MUTUAL
-        sni: outbound_.5432_._.cart.shop.mesh.internal
-    - port:
+        sni: outbound_.5432_.remote_.cart.shop.svc.cluster.local
+    - connectionPool:
+        tcp:
+          connectTimeout: 2s
+          maxConnectionDuration: 30s
+          maxConnections: 9
+          tcpKeepalive:
+            interval: 5s
+            probes: 3
+            time: 15s
+      loadBalancer:
+        simple: LEAST_REQUEST
+      outlierDetection:
+        consecutive5xxErrors: 0
+        consecutiveGatewayErrors: 5
+        consecutiveLocalOriginFailures: 2
+        maxEjectionPercent: 100
+        minHealthPercent: 1
+        splitExternalLocalOriginErrors: true
+      port:
         number: 80
       tls:
         mode: ISTIO_MUTUAL
-        sni: outbound_.80_._.cart.shop.mesh.internal
-    - port:
+        sni: outbound_.80_.remote_.cart.shop.svc.cluster.local
+    - connectionPool:
+        tcp:
+          connectTimeout: 2s
+          maxConnectionDuration: 30s
+          maxConnections: 9
+          tcpKeepalive:
+            interval: 5s
+            probes: 3
+            time: 15s
+      loadBalancer:
+        simple: LEAST_REQUEST
+      outlierDetection:
+        consecutive5xxErrors: 0
+        consecutiveGatewayErrors: 5
+        consecutiveLocalOriginFailures: 2
+        maxEjectionPercent: 100
+        minHealthPercent: 1
+        splitExternalLocalOriginErrors: true
+      port:
         number: 9090
       tls:
         mode: ISTIO_MUTUAL
-        sni: outbound_.9090_._.cart.shop.mesh.internal
+        sni: outbound_.9090_.remote_.cart.shop.svc.cluster.local
+    tls:
+      mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
 kind: VirtualService
@@ -206,3 +319,29 @@ spec:
         host: cart.shop.mesh.internal
         port:
           number: 5432
+---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/db
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-db-25latrvdywdka6gb
+  namespace: shop
+spec:
+  configPatches:
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        service: cart.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        upstream_bind_config:
+          socket_options:
+          - description: TCP_USER_TIMEOUT
+            int_value: 30000
+            level: 6
+            name: 18

@@ -12,50 +12,6 @@ metadata:
 spec: {}
 ---
 apiVersion: networking.istio.io/v1
-kind: ServiceEntry
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-gateway-uk5dl4tl4l5nd7sb
-  namespace: istio-system
-spec:
-  addresses:
-  - 240.241.83.116
-  endpoints:
-  - address: reviews.shop.svc.cluster.local
-    labels:
-      security.istio.io/tlsMode: istio
-  exportTo:
-  - .
-  hosts:
-  - reviews.shop.mesh.internal
-  location: MESH_INTERNAL
-  ports:
-  - name: http-9080
-    number: 9080
-    protocol: HTTP
-  resolution: DNS
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-gateway-uk5dl4tl4l5nd7sb
-  namespace: istio-system
-spec:
-  exportTo:
-  - .
-  host: reviews.shop.mesh.internal
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
@@ -66,6 +22,11 @@ metadata:
   namespace: shop
 spec:
   host: reviews.shop.svc.cluster.local
+  subsets:
+  - name: remote
+    trafficPolicy:
+      tls:
+        mode: ISTIO_MUTUAL
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -84,7 +45,7 @@ spec:
     istio: eastwestgateway
   servers:
   - hosts:
-    - reviews.shop.mesh.internal
+    - reviews.shop.svc.cluster.local
     port:
       name: tls
       number: 15443

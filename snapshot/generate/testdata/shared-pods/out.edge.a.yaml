@@ -140,11 +140,15 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-pods-oboxqsnfculyqfan
+  name: mw-shop-prod-catalog-4zu4txpa44mhcfp5
   namespace: shop
 spec:
   addresses:
   - 240.241.172.185
+  endpoints:
+  - address: catalog.shop.svc.cluster.local
+    labels:
+      security.istio.io/tlsMode: istio
   exportTo:
   - .
   hosts:
@@ -154,11 +158,7 @@ spec:
   - name: http-80
     number: 80
     protocol: HTTP
-    targetPort: 8080
-  resolution: STATIC
-  workloadSelector:
-    labels:
-      app: catalog
+  resolution: DNS
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -191,6 +191,29 @@ spec:
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-catalog-4zu4txpa44mhcfp5
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  hosts:
+  - catalog.shop.mesh.internal
+  http:
+  - match:
+    - port: 80
+    route:
+    - destination:
+        host: catalog.shop.svc.cluster.local
+        port:
+          number: 80
 ---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication

@@ -12,50 +12,6 @@ metadata:
 spec: {}
 ---
 apiVersion: networking.istio.io/v1
-kind: ServiceEntry
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/catalog
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-catalog-gateway-ip2uda6sabcmonpf
-  namespace: istio-system
-spec:
-  addresses:
-  - 240.241.172.185
-  endpoints:
-  - address: catalog.shop.svc.cluster.local
-    labels:
-      security.istio.io/tlsMode: istio
-  exportTo:
-  - .
-  hosts:
-  - catalog.shop.mesh.internal
-  location: MESH_INTERNAL
-  ports:
-  - name: http-8080
-    number: 8080
-    protocol: HTTP
-  resolution: DNS
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/catalog
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-catalog-gateway-ip2uda6sabcmonpf
-  namespace: istio-system
-spec:
-  exportTo:
-  - .
-  host: catalog.shop.mesh.internal
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
@@ -66,6 +22,11 @@ metadata:
   namespace: shop
 spec:
   host: catalog.shop.svc.cluster.local
+  subsets:
+  - name: remote
+    trafficPolicy:
+      tls:
+        mode: ISTIO_MUTUAL
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -84,7 +45,7 @@ spec:
     istio: eastwestgateway
   servers:
   - hosts:
-    - catalog.shop.mesh.internal
+    - catalog.shop.svc.cluster.local
     port:
       name: tls
       number: 15443
@@ -154,50 +115,6 @@ spec:
       app: catalog
 ---
 apiVersion: networking.istio.io/v1
-kind: ServiceEntry
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/loyalty
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-loyalty-gateway-detb6jsgqeh5nadd
-  namespace: istio-system
-spec:
-  addresses:
-  - 240.241.254.40
-  endpoints:
-  - address: loyalty.shop.svc.cluster.local
-    labels:
-      security.istio.io/tlsMode: istio
-  exportTo:
-  - .
-  hosts:
-  - loyalty.shop.mesh.internal
-  location: MESH_INTERNAL
-  ports:
-  - name: http-8080
-    number: 8080
-    protocol: HTTP
-  resolution: DNS
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/loyalty
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-loyalty-gateway-detb6jsgqeh5nadd
-  namespace: istio-system
-spec:
-  exportTo:
-  - .
-  host: loyalty.shop.mesh.internal
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
@@ -208,6 +125,11 @@ metadata:
   namespace: shop
 spec:
   host: loyalty.shop.svc.cluster.local
+  subsets:
+  - name: remote
+    trafficPolicy:
+      tls:
+        mode: ISTIO_MUTUAL
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -226,7 +148,7 @@ spec:
     istio: eastwestgateway
   servers:
   - hosts:
-    - loyalty.shop.mesh.internal
+    - loyalty.shop.svc.cluster.local
     port:
       name: tls
       number: 15443
@@ -276,33 +198,6 @@ metadata:
     meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/orders
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-orders-gateway-xjoce724sxr7wdjy
-  namespace: istio-system
-spec:
-  addresses:
-  - 240.241.231.9
-  endpoints:
-  - address: orders.shop.svc.cluster.local
-    labels:
-      security.istio.io/tlsMode: istio
-  exportTo:
-  - .
-  hosts:
-  - orders.shop.mesh.internal
-  location: MESH_INTERNAL
-  ports:
-  - name: http-8080
-    number: 8080
-    protocol: HTTP
-  resolution: DNS
----
-apiVersion: networking.istio.io/v1
-kind: ServiceEntry
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/orders
-  labels:
-    app.kubernetes.io/managed-by: meshwright
   name: mw-retail-prod-orders-grwvtqvsahaxqruz
   namespace: shop
 spec:
@@ -322,23 +217,6 @@ spec:
     number: 8080
     protocol: HTTP
   resolution: DNS
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/orders
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-orders-gateway-xjoce724sxr7wdjy
-  namespace: istio-system
-spec:
-  exportTo:
-  - .
-  host: orders.shop.mesh.internal
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -368,6 +246,11 @@ metadata:
   namespace: shop
 spec:
   host: orders.shop.svc.cluster.local
+  subsets:
+  - name: remote
+    trafficPolicy:
+      tls:
+        mode: ISTIO_MUTUAL
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -386,7 +269,7 @@ spec:
     istio: eastwestgateway
   servers:
   - hosts:
-    - orders.shop.mesh.internal
+    - orders.shop.svc.cluster.local
     port:
       name: tls
       number: 15443
@@ -589,50 +472,6 @@ spec:
       app: payments
 ---
 apiVersion: networking.istio.io/v1
-kind: ServiceEntry
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/prices
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-prices-gateway-ilbnsysnue3glpr2
-  namespace: istio-system
-spec:
-  addresses:
-  - 240.241.199.15
-  endpoints:
-  - address: prices.shop.svc.cluster.local
-    labels:
-      security.istio.io/tlsMode: istio
-  exportTo:
-  - .
-  hosts:
-  - prices.shop.mesh.internal
-  location: MESH_INTERNAL
-  ports:
-  - name: http-8080
-    number: 8080
-    protocol: HTTP
-  resolution: DNS
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/prices
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-prices-gateway-ilbnsysnue3glpr2
-  namespace: istio-system
-spec:
-  exportTo:
-  - .
-  host: prices.shop.mesh.internal
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
@@ -643,6 +482,11 @@ metadata:
   namespace: shop
 spec:
   host: prices.shop.svc.cluster.local
+  subsets:
+  - name: remote
+    trafficPolicy:
+      tls:
+        mode: ISTIO_MUTUAL
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -661,7 +505,7 @@ spec:
     istio: eastwestgateway
   servers:
   - hosts:
-    - prices.shop.mesh.internal
+    - prices.shop.svc.cluster.local
     port:
       name: tls
       number: 15443

@@ -79,27 +79,6 @@ metadata:
     meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-catalog-alias-7ucyebvlba5phcop
-  namespace: shop
-spec:
-  exportTo:
-  - .
-  host: catalog.shop.svc.cluster.local
-  trafficPolicy:
-    portLevelSettings:
-    - port:
-        number: 8080
-      tls:
-        mode: ISTIO_MUTUAL
-        sni: outbound_.8080_._.catalog.shop.mesh.internal
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/catalog
-  labels:
-    app.kubernetes.io/managed-by: meshwright
   name: mw-retail-prod-catalog-hvpxj45hrqvrslo2
   namespace: shop
 spec:
@@ -111,9 +90,9 @@ spec:
       tcp:
         connectTimeout: 2s
         tcpKeepalive:
-          interval: 1s
+          interval: 5s
           probes: 3
-          time: 4s
+          time: 15s
     loadBalancer:
       localityLbSetting:
         enabled: true
@@ -124,6 +103,30 @@ spec:
       maxEjectionPercent: 100
       minHealthPercent: 1
       splitExternalLocalOriginErrors: true
+    portLevelSettings:
+    - connectionPool:
+        tcp:
+          connectTimeout: 2s
+          maxConnectionDuration: 30s
+          tcpKeepalive:
+            interval: 5s
+            probes: 3
+            time: 15s
+      loadBalancer:
+        localityLbSetting:
+          enabled: true
+      outlierDetection:
+        consecutive5xxErrors: 0
+        consecutiveGatewayErrors: 5
+        consecutiveLocalOriginFailures: 2
+        maxEjectionPercent: 100
+        minHealthPercent: 1
+        splitExternalLocalOriginErrors: true
+      port:
+        number: 8080
+      tls:
+        mode: ISTIO_MUTUAL
+        sni: outbound_.8080_.remote_.catalog.shop.svc.cluster.local
     tls:
       mode: ISTIO_MUTUAL
 ---
@@ -172,7 +175,7 @@ spec:
         upstream_bind_config:
           socket_options:
           - description: TCP_USER_TIMEOUT
-            int_value: 7000
+            int_value: 30000
             level: 6
             name: 18
 ---
@@ -244,27 +247,6 @@ metadata:
     meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/loyalty
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-loyalty-alias-izozkhrph2ffsrnc
-  namespace: shop
-spec:
-  exportTo:
-  - .
-  host: loyalty.shop.svc.cluster.local
-  trafficPolicy:
-    portLevelSettings:
-    - port:
-        number: 8080
-      tls:
-        mode: ISTIO_MUTUAL
-        sni: outbound_.8080_._.loyalty.shop.mesh.internal
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/loyalty
-  labels:
-    app.kubernetes.io/managed-by: meshwright
   name: mw-retail-prod-loyalty-yhaof4dj4biunzff
   namespace: shop
 spec:
@@ -276,9 +258,9 @@ spec:
       tcp:
         connectTimeout: 2s
         tcpKeepalive:
-          interval: 1s
+          interval: 5s
           probes: 3
-          time: 4s
+          time: 15s
     loadBalancer:
       localityLbSetting:
         enabled: true
@@ -289,6 +271,30 @@ spec:
       maxEjectionPercent: 100
       minHealthPercent: 1
       splitExternalLocalOriginErrors: true
+    portLevelSettings:
+    - connectionPool:
+        tcp:
+          connectTimeout: 2s
+          maxConnectionDuration: 30s
+          tcpKeepalive:
+            interval: 5s
+            probes: 3
+            time: 15s
+      loadBalancer:
+        localityLbSetting:
+          enabled: true
+      outlierDetection:
+        consecutive5xxErrors: 0
+        consecutiveGatewayErrors: 5
+        consecutiveLocalOriginFailures: 2
+        maxEjectionPercent: 100
+        minHealthPercent: 1
+        splitExternalLocalOriginErrors: true
+      port:
+        number: 8080
+      tls:
+        mode: ISTIO_MUTUAL
+        sni: outbound_.8080_.remote_.loyalty.shop.svc.cluster.local
     tls:
       mode: ISTIO_MUTUAL
 ---
@@ -337,7 +343,7 @@ spec:
         upstream_bind_config:
           socket_options:
           - description: TCP_USER_TIMEOUT
-            int_value: 7000
+            int_value: 30000
             level: 6
             name: 18
 ---
@@ -409,27 +415,6 @@ metadata:
     meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/orders
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-orders-alias-uz5f74ah5u7wetoj
-  namespace: shop
-spec:
-  exportTo:
-  - .
-  host: orders.shop.svc.cluster.local
-  trafficPolicy:
-    portLevelSettings:
-    - port:
-        number: 8080
-      tls:
-        mode: ISTIO_MUTUAL
-        sni: outbound_.8080_._.orders.shop.mesh.internal
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/orders
-  labels:
-    app.kubernetes.io/managed-by: meshwright
   name: mw-retail-prod-orders-grwvtqvsahaxqruz
   namespace: shop
 spec:
@@ -441,9 +426,9 @@ spec:
       tcp:
         connectTimeout: 2s
         tcpKeepalive:
-          interval: 1s
+          interval: 5s
           probes: 3
-          time: 4s
+          time: 15s
     loadBalancer:
       localityLbSetting:
         enabled: true
@@ -454,6 +439,30 @@ spec:
       maxEjectionPercent: 100
       minHealthPercent: 1
       splitExternalLocalOriginErrors: true
+    portLevelSettings:
+    - connectionPool:
+        tcp:
+          connectTimeout: 2s
+          maxConnectionDuration: 30s
+          tcpKeepalive:
+            interval: 5s
+            probes: 3
+            time: 15s
+      loadBalancer:
+        localityLbSetting:
+          enabled: true
+      outlierDetection:
+        consecutive5xxErrors: 0
+        consecutiveGatewayErrors: 5
+        consecutiveLocalOriginFailures: 2
+        maxEjectionPercent: 100
+        minHealthPercent: 1
+        splitExternalLocalOriginErrors: true
+      port:
+        number: 8080
+      tls:
+        mode: ISTIO_MUTUAL
+        sni: outbound_.8080_.remote_.orders.shop.svc.cluster.local
     tls:
       mode: ISTIO_MUTUAL
 ---
@@ -502,7 +511,7 @@ spec:
         upstream_bind_config:
           socket_options:
           - description: TCP_USER_TIMEOUT
-            int_value: 7000
+            int_value: 30000
             level: 6
             name: 18
 ---
@@ -574,27 +583,6 @@ metadata:
     meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/prices
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-prices-alias-4zyejsju4hfqe5vv
-  namespace: shop
-spec:
-  exportTo:
-  - .
-  host: prices.shop.svc.cluster.local
-  trafficPolicy:
-    portLevelSettings:
-    - port:
-        number: 8080
-      tls:
-        mode: ISTIO_MUTUAL
-        sni: outbound_.8080_._.prices.shop.mesh.internal
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/prices
-  labels:
-    app.kubernetes.io/managed-by: meshwright
   name: mw-retail-prod-prices-pgaudfbumstoddv3
   namespace: shop
 spec:
@@ -606,9 +594,9 @@ spec:
       tcp:
         connectTimeout: 2s
         tcpKeepalive:
-          interval: 1s
+          interval: 5s
           probes: 3
-          time: 4s
+          time: 15s
     loadBalancer:
       localityLbSetting:
         enabled: true
@@ -619,6 +607,30 @@ spec:
       maxEjectionPercent: 100
       minHealthPercent: 1
       splitExternalLocalOriginErrors: true
+    portLevelSettings:
+    - connectionPool:
+        tcp:
+          connectTimeout: 2s
+          maxConnectionDuration: 30s
+          tcpKeepalive:
+            interval: 5s
+            probes: 3
+            time: 15s
+      loadBalancer:
+        localityLbSetting:
+          enabled: true
+      outlierDetection:
+        consecutive5xxErrors: 0
+        consecutiveGatewayErrors: 5
+        consecutiveLocalOriginFailures: 2
+        maxEjectionPercent: 100
+        minHealthPercent: 1
+        splitExternalLocalOriginErrors: true
+      port:
+        number: 8080
+      tls:
+        mode: ISTIO_MUTUAL
+        sni: outbound_.8080_.remote_.prices.shop.svc.cluster.local
     tls:
       mode: ISTIO_MUTUAL
 ---
@@ -667,7 +679,7 @@ spec:
         upstream_bind_config:
           socket_options:
           - description: TCP_USER_TIMEOUT
-            int_value: 7000
+            int_value: 30000
             level: 6
             name: 18
 ---

@@ -93,27 +93,6 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/depot/traffic-group-intents/main/inbound-intents/ledger
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-depot-ledger-alias-3c2swkrrtzlhh4zv
-  namespace: shop
-spec:
-  exportTo:
-  - .
-  host: ledger.depot.svc.cluster.local
-  trafficPolicy:
-    portLevelSettings:
-    - port:
-        number: 5432
-      tls:
-        mode: ISTIO_MUTUAL
-        sni: outbound_.5432_._.ledger.depot.mesh.internal
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/depot/traffic-group-intents/main/inbound-intents/ledger
-  labels:
-    app.kubernetes.io/managed-by: meshwright
   name: mw-shop-depot-ledger-sj4bwd75a4kk6f7r
   namespace: shop
 spec:
@@ -123,10 +102,38 @@ spec:
   trafficPolicy:
     connectionPool:
       tcp:
+        connectTimeout: 2s
         tcpKeepalive:
-          interval: 10s
+          interval: 5s
           probes: 3
-          time: 30s
+          time: 15s
+    outlierDetection:
+      consecutive5xxErrors: 0
+      consecutiveGatewayErrors: 5
+      consecutiveLocalOriginFailures: 2
+      maxEjectionPercent: 100
+      minHealthPercent: 1
+      splitExternalLocalOriginErrors: true
+    portLevelSettings:
+    - connectionPool:
+        tcp:
+          connectTimeout: 2s
+          tcpKeepalive:
+            interval: 5s
+            probes: 3
+            time: 15s
+      outlierDetection:
+        consecutive5xxErrors: 0
+        consecutiveGatewayErrors: 5
+        consecutiveLocalOriginFailures: 2
+        maxEjectionPercent: 100
+        minHealthPercent: 1
+        splitExternalLocalOriginErrors: true
+      port:
+        number: 5432
+      tls:
+        mode: ISTIO_MUTUAL
+        sni: outbound_.5432_.remote_.ledger.depot.svc.cluster.local
     tls:
       mode: ISTIO_MUTUAL
 ---
@@ -152,6 +159,32 @@ spec:
         host: ledger.depot.mesh.internal
         port:
           number: 5432
+---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/depot/traffic-group-intents/main/inbound-intents/ledger
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-depot-ledger-sj4bwd75a4kk6f7r
+  namespace: shop
+spec:
+  configPatches:
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        service: ledger.depot.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        upstream_bind_config:
+          socket_options:
+          - description: TCP_USER_TIMEOUT
+            int_value: 30000
+            level: 6
+            name: 18
 ---
 apiVersion: networking.istio.io/v1
 kind: ServiceEntry
@@ -214,27 +247,6 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/depot/traffic-group-intents/main/inbound-intents/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-depot-stock-alias-z44k2lpyv7jguurw
-  namespace: shop
-spec:
-  exportTo:
-  - .
-  host: stock.depot.svc.cluster.local
-  trafficPolicy:
-    portLevelSettings:
-    - port:
-        number: 80
-      tls:
-        mode: ISTIO_MUTUAL
-        sni: outbound_.80_._.stock.depot.mesh.internal
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/depot/traffic-group-intents/main/inbound-intents/stock
-  labels:
-    app.kubernetes.io/managed-by: meshwright
   name: mw-shop-depot-stock-s4il3funys3m3mk4
   namespace: shop
 spec:
@@ -244,10 +256,39 @@ spec:
   trafficPolicy:
     connectionPool:
       tcp:
+        connectTimeout: 2s
         tcpKeepalive:
-          interval: 10s
+          interval: 5s
           probes: 3
-          time: 30s
+          time: 15s
+    outlierDetection:
+      consecutive5xxErrors: 0
+      consecutiveGatewayErrors: 5
+      consecutiveLocalOriginFailures: 2
+      maxEjectionPercent: 100
+      minHealthPercent: 1
+      splitExternalLocalOriginErrors: true
+    portLevelSettings:
+    - connectionPool:
+        tcp:
+          connectTimeout: 2s
+          maxConnectionDuration: 30s
+          tcpKeepalive:
+            interval: 5s
+            probes: 3
+            time: 15s
+      outlierDetection:
+        consecutive5xxErrors: 0
+        consecutiveGatewayErrors: 5
+        consecutiveLocalOriginFailures: 2
+        maxEjectionPercent: 100
+        minHealthPercent: 1
+        splitExternalLocalOriginErrors: true
+      port:
+        number: 80
+      tls:
+        mode: ISTIO_MUTUAL
+        sni: outbound_.80_.remote_.stock.depot.svc.cluster.local
     tls:
       mode: ISTIO_MUTUAL
 ---
@@ -274,32 +315,31 @@ spec:
         port:
           number: 80
 ---
-apiVersion: networking.istio.io/v1
-kind: ServiceEntry
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/depot/traffic-group-intents/main/inbound-intents/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-gateway-zttwuro22tsbdl3c
-  namespace: istio-system
+  name: mw-shop-depot-stock-s4il3funys3m3mk4
+  namespace: shop
 spec:
-  addresses:
-  - 240.241.172.185
-  endpoints:
-  - address: catalog.shop.svc.cluster.local
-    labels:
-      security.istio.io/tlsMode: istio
-  exportTo:
-  - .
-  hosts:
-  - catalog.shop.mesh.internal
-  location: MESH_INTERNAL
-  ports:
-  - name: http-80
-    number: 80
-    protocol: HTTP
-  resolution: DNS
+  configPatches:
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        service: stock.depot.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        upstream_bind_config:
+          socket_options:
+          - description: TCP_USER_TIMEOUT
+            int_value: 30000
+            level: 6
+            name: 18
 ---
 apiVersion: networking.istio.io/v1
 kind: ServiceEntry
@@ -327,23 +367,6 @@ spec:
     number: 80
     protocol: HTTP
   resolution: DNS
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-gateway-zttwuro22tsbdl3c
-  namespace: istio-system
-spec:
-  exportTo:
-  - .
-  host: catalog.shop.mesh.internal
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -373,6 +396,11 @@ metadata:
   namespace: shop
 spec:
   host: catalog.shop.svc.cluster.local
+  subsets:
+  - name: remote
+    trafficPolicy:
+      tls:
+        mode: ISTIO_MUTUAL
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -391,7 +419,7 @@ spec:
     istio: eastwestgateway
   servers:
   - hosts:
-    - catalog.shop.mesh.internal
+    - catalog.shop.svc.cluster.local
     port:
       name: tls
       number: 15443

@@ -51,33 +51,6 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/depot/traffic-group-intents/main/inbound-intents/ledger
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-depot-ledger-gateway-yefsj5euzj64sngb
-  namespace: istio-system
-spec:
-  addresses:
-  - 240.241.115.27
-  endpoints:
-  - address: ledger.depot.svc.cluster.local
-    labels:
-      security.istio.io/tlsMode: istio
-  exportTo:
-  - .
-  hosts:
-  - ledger.depot.mesh.internal
-  location: MESH_INTERNAL
-  ports:
-  - name: tcp-5432
-    number: 5432
-    protocol: TCP
-  resolution: DNS
----
-apiVersion: networking.istio.io/v1
-kind: ServiceEntry
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/depot/traffic-group-intents/main/inbound-intents/ledger
-  labels:
-    app.kubernetes.io/managed-by: meshwright
   name: mw-shop-depot-ledger-sj4bwd75a4kk6f7r
   namespace: shop
 spec:
@@ -109,23 +82,11 @@ metadata:
   namespace: depot
 spec:
   host: ledger.depot.svc.cluster.local
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/depot/traffic-group-intents/main/inbound-intents/ledger
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-depot-ledger-gateway-yefsj5euzj64sngb
-  namespace: istio-system
-spec:
-  exportTo:
-  - .
-  host: ledger.depot.mesh.internal
+  subsets:
+  - name: remote
+    trafficPolicy:
+      tls:
+        mode: ISTIO_MUTUAL
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -161,7 +122,7 @@ spec:
     istio: eastwestgateway
   servers:
   - hosts:
-    - ledger.depot.mesh.internal
+    - ledger.depot.svc.cluster.local
     port:
       name: tls
       number: 15443
@@ -234,33 +195,6 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/depot/traffic-group-intents/main/inbound-intents/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-depot-stock-gateway-zerw7vsnrdaxff5n
-  namespace: istio-system
-spec:
-  addresses:
-  - 240.241.86.110
-  endpoints:
-  - address: stock.depot.svc.cluster.local
-    labels:
-      security.istio.io/tlsMode: istio
-  exportTo:
-  - .
-  hosts:
-  - stock.depot.mesh.internal
-  location: MESH_INTERNAL
-  ports:
-  - name: http-80
-    number: 80
-    protocol: HTTP
-  resolution: DNS
----
-apiVersion: networking.istio.io/v1
-kind: ServiceEntry
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/depot/traffic-group-intents/main/inbound-intents/stock
-  labels:
-    app.kubernetes.io/managed-by: meshwright
   name: mw-shop-depot-stock-s4il3funys3m3mk4
   namespace: shop
 spec:
@@ -292,23 +226,11 @@ metadata:
   namespace: depot
 spec:
   host: stock.depot.svc.cluster.local
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/depot/traffic-group-intents/main/inbound-intents/stock
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-depot-stock-gateway-zerw7vsnrdaxff5n
-  namespace: istio-system
-spec:
-  exportTo:
-  - .
-  host: stock.depot.mesh.internal
+  subsets:
+  - name: remote
+    trafficPolicy:
+      tls:
+        mode: ISTIO_MUTUAL
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -344,7 +266,7 @@ spec:
     istio: eastwestgateway
   servers:
   - hosts:
-    - stock.depot.mesh.internal
+    - stock.depot.svc.cluster.local
     port:
       name: tls
       number: 15443
@@ -480,33 +402,41 @@ spec:
   trafficPolicy:
     connectionPool:
       tcp:
+        connectTimeout: 2s
         tcpKeepalive:
-          interval: 10s
+          interval: 5s
           probes: 3
-          time: 30s
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-alias-3ggvxuqoke3wkzl7
-  namespace: shop
-spec:
-  exportTo:
-  - .
-  host: catalog.shop.svc.cluster.local
-  trafficPolicy:
+          time: 15s
+    outlierDetection:
+      consecutive5xxErrors: 0
+      consecutiveGatewayErrors: 5
+      consecutiveLocalOriginFailures: 2
+      maxEjectionPercent: 100
+      minHealthPercent: 1
+      splitExternalLocalOriginErrors: true
     portLevelSettings:
-    - port:
+    - connectionPool:
+        tcp:
+          connectTimeout: 2s
+          maxConnectionDuration: 30s
+          tcpKeepalive:
+            interval: 5s
+            probes: 3
+            time: 15s
+      outlierDetection:
+        consecutive5xxErrors: 0
+        consecutiveGatewayErrors: 5
+        consecutiveLocalOriginFailures: 2
+        maxEjectionPercent: 100
+        minHealthPercent: 1
+        splitExternalLocalOriginErrors: true
+      port:
         number: 80
       tls:
         mode: ISTIO_MUTUAL
-        sni: outbound_.80_._.catalog.shop.mesh.internal
+        sni: outbound_.80_.remote_.catalog.shop.svc.cluster.local
+    tls:
+      mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
 kind: VirtualService
@@ -530,3 +460,29 @@ spec:
         host: catalog.shop.mesh.internal
         port:
           number: 80
+---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-catalog-4zu4txpa44mhcfp5
+  namespace: shop
+spec:
+  configPatches:
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        service: catalog.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        upstream_bind_config:
+          socket_options:
+          - description: TCP_USER_TIMEOUT
+            int_value: 30000
+            level: 6
+            name: 18

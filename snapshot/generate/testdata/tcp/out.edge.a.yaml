@@ -12,50 +12,6 @@ metadata:
 spec: {}
 ---
 apiVersion: networking.istio.io/v1
-kind: ServiceEntry
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/db
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-db-gateway-dhcpceny4thraqhk
-  namespace: istio-system
-spec:
-  addresses:
-  - 240.241.254.138
-  endpoints:
-  - address: db.shop.svc.cluster.local
-    labels:
-      security.istio.io/tlsMode: istio
-  exportTo:
-  - .
-  hosts:
-  - db.shop.mesh.internal
-  location: MESH_INTERNAL
-  ports:
-  - name: tcp-5432
-    number: 5432
-    protocol: TCP
-  resolution: DNS
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/db
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-db-gateway-dhcpceny4thraqhk
-  namespace: istio-system
-spec:
-  exportTo:
-  - .
-  host: db.shop.mesh.internal
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
@@ -66,6 +22,11 @@ metadata:
   namespace: shop
 spec:
   host: db.shop.svc.cluster.local
+  subsets:
+  - name: remote
+    trafficPolicy:
+      tls:
+        mode: ISTIO_MUTUAL
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -84,7 +45,7 @@ spec:
     istio: eastwestgateway
   servers:
   - hosts:
-    - db.shop.mesh.internal
+    - db.shop.svc.cluster.local
     port:
       name: tls
       number: 15443

@@ -72,27 +72,6 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/vault
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-vault-alias-cprts77g23ncf44g
-  namespace: shop
-spec:
-  exportTo:
-  - .
-  host: vault.shop.svc.cluster.local
-  trafficPolicy:
-    portLevelSettings:
-    - port:
-        number: 8200
-      tls:
-        mode: ISTIO_MUTUAL
-        sni: outbound_.8200_._.vault.shop.mesh.internal
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/vault
-  labels:
-    app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-vault-juysfsi6sylm7jao
   namespace: shop
 spec:
@@ -102,10 +81,38 @@ spec:
   trafficPolicy:
     connectionPool:
       tcp:
+        connectTimeout: 2s
         tcpKeepalive:
-          interval: 10s
+          interval: 5s
           probes: 3
-          time: 30s
+          time: 15s
+    outlierDetection:
+      consecutive5xxErrors: 0
+      consecutiveGatewayErrors: 5
+      consecutiveLocalOriginFailures: 2
+      maxEjectionPercent: 100
+      minHealthPercent: 1
+      splitExternalLocalOriginErrors: true
+    portLevelSettings:
+    - connectionPool:
+        tcp:
+          connectTimeout: 2s
+          tcpKeepalive:
+            interval: 5s
+            probes: 3
+            time: 15s
+      outlierDetection:
+        consecutive5xxErrors: 0
+        consecutiveGatewayErrors: 5
+        consecutiveLocalOriginFailures: 2
+        maxEjectionPercent: 100
+        minHealthPercent: 1
+        splitExternalLocalOriginErrors: true
+      port:
+        number: 8200
+      tls:
+        mode: ISTIO_MUTUAL
+        sni: outbound_.8200_.remote_.vault.shop.svc.cluster.local
     tls:
       mode: ISTIO_MUTUAL
 ---
@@ -133,3 +140,29 @@ spec:
         host: vault.shop.mesh.internal
         port:
           number: 8200
+---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/vault
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-vault-juysfsi6sylm7jao
+  namespace: shop
+spec:
+  configPatches:
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        service: vault.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        upstream_bind_config:
+          socket_options:
+          - description: TCP_USER_TIMEOUT
+            int_value: 30000
+            level: 6
+            name: 18

@@ -72,27 +72,6 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-alias-4x3cvxvdxyaagvrd
-  namespace: shop
-spec:
-  exportTo:
-  - .
-  host: reviews.shop.svc.cluster.local
-  trafficPolicy:
-    portLevelSettings:
-    - port:
-        number: 9080
-      tls:
-        mode: ISTIO_MUTUAL
-        sni: outbound_.9080_._.reviews.shop.mesh.internal
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
-  labels:
-    app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-reviews-vvasrh6vufzwmr5t
   namespace: shop
 spec:
@@ -109,9 +88,9 @@ spec:
         connectTimeout: 0.500s
         maxConnections: 100
         tcpKeepalive:
-          interval: 10s
+          interval: 5s
           probes: 3
-          time: 30s
+          time: 15s
     loadBalancer:
       consistentHash:
         httpCookie:
@@ -123,8 +102,46 @@ spec:
     outlierDetection:
       baseEjectionTime: 60s
       consecutive5xxErrors: 3
+      consecutiveLocalOriginFailures: 2
       interval: 10s
       maxEjectionPercent: 50
+      minHealthPercent: 1
+      splitExternalLocalOriginErrors: true
+    portLevelSettings:
+    - connectionPool:
+        http:
+          http1MaxPendingRequests: 10
+          http2MaxRequests: 200
+          maxRequestsPerConnection: 5
+        tcp:
+          connectTimeout: 0.500s
+          maxConnectionDuration: 30s
+          maxConnections: 100
+          tcpKeepalive:
+            interval: 5s
+            probes: 3
+            time: 15s
+      loadBalancer:
+        consistentHash:
+          httpCookie:
+            name: session
+            path: /
+            ttl: 1800s
+          ringHash:
+            minimumRingSize: 2048
+      outlierDetection:
+        baseEjectionTime: 60s
+        consecutive5xxErrors: 3
+        consecutiveLocalOriginFailures: 2
+        interval: 10s
+        maxEjectionPercent: 50
+        minHealthPercent: 1
+        splitExternalLocalOriginErrors: true
+      port:
+        number: 9080
+      tls:
+        mode: ISTIO_MUTUAL
+        sni: outbound_.9080_.remote_.reviews.shop.svc.cluster.local
     tls:
       mode: ISTIO_MUTUAL
 ---
@@ -150,3 +167,29 @@ spec:
         host: reviews.shop.mesh.internal
         port:
           number: 9080
+---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-reviews-vvasrh6vufzwmr5t
+  namespace: shop
+spec:
+  configPatches:
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        service: reviews.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        upstream_bind_config:
+          socket_options:
+          - description: TCP_USER_TIMEOUT
+            int_value: 30000
+            level: 6
+            name: 18

@@ -18,33 +18,6 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-gateway-zttwuro22tsbdl3c
-  namespace: istio-system
-spec:
-  addresses:
-  - 240.241.172.185
-  endpoints:
-  - address: catalog.shop.svc.cluster.local
-    labels:
-      security.istio.io/tlsMode: istio
-  exportTo:
-  - .
-  hosts:
-  - catalog.shop.mesh.internal
-  location: MESH_INTERNAL
-  ports:
-  - name: http-8080
-    number: 8080
-    protocol: HTTP
-  resolution: DNS
----
-apiVersion: networking.istio.io/v1
-kind: ServiceEntry
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
-  labels:
-    app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-catalog-4zu4txpa44mhcfp5
   namespace: shop
 spec:
@@ -64,23 +37,6 @@ spec:
     number: 8080
     protocol: HTTP
   resolution: DNS
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-gateway-zttwuro22tsbdl3c
-  namespace: istio-system
-spec:
-  exportTo:
-  - .
-  host: catalog.shop.mesh.internal
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -110,6 +66,11 @@ metadata:
   namespace: shop
 spec:
   host: catalog.shop.svc.cluster.local
+  subsets:
+  - name: remote
+    trafficPolicy:
+      tls:
+        mode: ISTIO_MUTUAL
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -128,7 +89,7 @@ spec:
     istio: eastwestgateway
   servers:
   - hosts:
-    - catalog.shop.mesh.internal
+    - catalog.shop.svc.cluster.local
     port:
       name: tls
       number: 15443

@@ -52,6 +52,7 @@ spec:
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
+      sni: reviews.shop.svc.cluster.local
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -218,7 +219,7 @@ spec:
     when:
     - key: connection.sni
       notValues:
-      - '*_.reviews.shop.mesh.internal'
+      - '*_.reviews.shop.svc.cluster.local'
   - from:
     - source:
         ipBlocks:
@@ -234,7 +235,7 @@ spec:
     when:
     - key: connection.sni
       notValues:
-      - '*_.reviews.shop.mesh.internal'
+      - '*_.reviews.shop.svc.cluster.local'
   - from:
     - source:
         ipBlocks:
@@ -250,7 +251,7 @@ spec:
     when:
     - key: connection.sni
       notValues:
-      - '*_.reviews.shop.mesh.internal'
+      - '*_.reviews.shop.svc.cluster.local'
   - from:
     - source:
         ipBlocks:
@@ -264,7 +265,7 @@ spec:
     when:
     - key: connection.sni
       notValues:
-      - '*_.reviews.shop.mesh.internal'
+      - '*_.reviews.shop.svc.cluster.local'
     - key: request.auth.claims[realm_access][roles]
       values:
       - shop
@@ -285,7 +286,7 @@ spec:
     when:
     - key: connection.sni
       notValues:
-      - '*_.reviews.shop.mesh.internal'
+      - '*_.reviews.shop.svc.cluster.local'
     - key: request.auth.claims[sub]
       values:
       - tenant/dave

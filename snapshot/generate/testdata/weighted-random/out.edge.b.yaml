@@ -24,11 +24,6 @@ spec:
   addresses:
   - 240.241.83.116
   endpoints:
-  - address: reviews.shop.svc.cluster.local
-    labels:
-      security.istio.io/tlsMode: istio
-    locality: us/us-1
-    weight: 50
   - address: 192.0.2.10
     labels:
       security.istio.io/tlsMode: istio
@@ -66,8 +61,20 @@ metadata:
 spec:
   host: reviews.shop.svc.cluster.local
   trafficPolicy:
+    connectionPool:
+      tcp:
+        connectTimeout: 2s
     loadBalancer:
+      localityLbSetting:
+        enabled: false
       simple: RANDOM
+    outlierDetection:
+      consecutive5xxErrors: 0
+      consecutiveGatewayErrors: 5
+      consecutiveLocalOriginFailures: 2
+      maxEjectionPercent: 100
+      minHealthPercent: 1
+      splitExternalLocalOriginErrors: true
     tls:
       mode: ISTIO_MUTUAL
 ---
@@ -84,14 +91,17 @@ spec:
   exportTo:
   - .
   host: reviews.shop.mesh.internal
+  subsets:
+  - name: failback
+  - name: remote
   trafficPolicy:
     connectionPool:
       tcp:
         connectTimeout: 2s
         tcpKeepalive:
-          interval: 1s
+          interval: 5s
           probes: 3
-          time: 4s
+          time: 15s
     loadBalancer:
       localityLbSetting:
         enabled: false
@@ -103,8 +113,99 @@ spec:
       maxEjectionPercent: 100
       minHealthPercent: 1
       splitExternalLocalOriginErrors: true
+    portLevelSettings:
+    - connectionPool:
+        tcp:
+          connectTimeout: 2s
+          maxConnectionDuration: 30s
+          tcpKeepalive:
+            interval: 5s
+            probes: 3
+            time: 15s
+      loadBalancer:
+        localityLbSetting:
+          enabled: false
+        simple: RANDOM
+      outlierDetection:
+        consecutive5xxErrors: 0
+        consecutiveGatewayErrors: 5
+        consecutiveLocalOriginFailures: 2
+        maxEjectionPercent: 100
+        minHealthPercent: 1
+        splitExternalLocalOriginErrors: true
+      port:
+        number: 9080
+      tls:
+        mode: ISTIO_MUTUAL
+        sni: outbound_.9080_.remote_.reviews.shop.svc.cluster.local
     tls:
       mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-reviews-service-pq5pyyhs65v7rwem
+  namespace: shop
+spec:
+  hosts:
+  - reviews.shop.svc.cluster.local
+  http:
+  - match:
+    - port: 9080
+      sourceNamespace: shop
+    route:
+    - destination:
+        host: reviews.shop.mesh.internal
+        port:
+          number: 9080
+      weight: 25
+    - destination:
+        host: reviews.shop.mesh.internal
+        port:
+          number: 9080
+        subset: failback
+      weight: 75
+  - match:
+    - port: 9080
+    route:
+    - destination:
+        host: reviews.shop.svc.cluster.local
+        port:
+          number: 9080
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-reviews-vvasrh6vufzwmr5t
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  hosts:
+  - reviews.shop.mesh.internal
+  http:
+  - match:
+    - port: 9080
+    route:
+    - destination:
+        host: reviews.shop.mesh.internal
+        port:
+          number: 9080
+      weight: 25
+    - destination:
+        host: reviews.shop.mesh.internal
+        port:
+          number: 9080
+        subset: failback
+      weight: 75
 ---
 apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
@@ -128,9 +229,43 @@ spec:
         upstream_bind_config:
           socket_options:
           - description: TCP_USER_TIMEOUT
-            int_value: 7000
+            int_value: 30000
             level: 6
             name: 18
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        name: outbound|9080||reviews.shop.mesh.internal
+        service: reviews.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        cluster_type:
+          name: envoy.clusters.aggregate
+          typed_config:
+            '@type': type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig
+            clusters:
+            - outbound|9080||reviews.shop.svc.cluster.local
+            - outbound|9080|remote|reviews.shop.mesh.internal
+        lb_policy: CLUSTER_PROVIDED
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        name: outbound|9080|failback|reviews.shop.mesh.internal
+        service: reviews.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        cluster_type:
+          name: envoy.clusters.aggregate
+          typed_config:
+            '@type': type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig
+            clusters:
+            - outbound|9080|remote|reviews.shop.mesh.internal
+            - outbound|9080||reviews.shop.svc.cluster.local
+        lb_policy: CLUSTER_PROVIDED
 ---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication

@@ -18,33 +18,6 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-pods-tjsuzhnxt4z57om2
-  namespace: shop
-spec:
-  addresses:
-  - 240.241.83.116
-  exportTo:
-  - .
-  hosts:
-  - reviews.shop.mesh.internal
-  location: MESH_INTERNAL
-  ports:
-  - name: http-9080
-    number: 9080
-    protocol: HTTP
-    targetPort: 9080
-  resolution: STATIC
-  workloadSelector:
-    labels:
-      app: reviews
----
-apiVersion: networking.istio.io/v1
-kind: ServiceEntry
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
-  labels:
-    app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-reviews-vvasrh6vufzwmr5t
   namespace: shop
 spec:
@@ -53,7 +26,6 @@ spec:
   endpoints:
   - address: 192.0.2.10
     labels:
-      meshwright.io/remote: "true"
       security.istio.io/tlsMode: istio
     locality: eu/eu-1
     ports:
@@ -61,7 +33,6 @@ spec:
     weight: 75
   - address: 192.0.2.11
     labels:
-      meshwright.io/remote: "true"
       security.istio.io/tlsMode: istio
     locality: eu/eu-1
     ports:
@@ -76,7 +47,7 @@ spec:
   - name: http-9080
     number: 9080
     protocol: HTTP
-  resolution: STATIC
+  resolution: DNS
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -90,6 +61,19 @@ metadata:
 spec:
   host: reviews.shop.svc.cluster.local
   trafficPolicy:
+    connectionPool:
+      tcp:
+        connectTimeout: 2s
+    loadBalancer:
+      localityLbSetting:
+        enabled: false
+    outlierDetection:
+      consecutive5xxErrors: 0
+      consecutiveGatewayErrors: 5
+      consecutiveLocalOriginFailures: 2
+      maxEjectionPercent: 100
+      minHealthPercent: 1
+      splitExternalLocalOriginErrors: true
     tls:
       mode: ISTIO_MUTUAL
 ---
@@ -107,42 +91,19 @@ spec:
   - .
   host: reviews.shop.mesh.internal
   subsets:
-  - name: on-others--l4u5tvkg
-    trafficPolicy:
-      connectionPool:
-        tcp:
-          connectTimeout: 2s
-          tcpKeepalive:
-            interval: 1s
-            probes: 3
-            time: 4s
-      loadBalancer:
-        localityLbSetting:
-          enabled: true
-          failoverPriority:
-          - meshwright.io/remote=true
-      outlierDetection:
-        consecutive5xxErrors: 0
-        consecutiveGatewayErrors: 5
-        consecutiveLocalOriginFailures: 2
-        maxEjectionPercent: 100
-        minHealthPercent: 1
-        splitExternalLocalOriginErrors: true
-      tls:
-        mode: ISTIO_MUTUAL
+  - name: failback
+  - name: remote
   trafficPolicy:
     connectionPool:
       tcp:
         connectTimeout: 2s
         tcpKeepalive:
-          interval: 1s
+          interval: 5s
           probes: 3
-          time: 4s
+          time: 15s
     loadBalancer:
       localityLbSetting:
-        enabled: true
-        failoverPriority:
-        - meshwright.io/remote
+        enabled: false
     outlierDetection:
       consecutive5xxErrors: 0
       consecutiveGatewayErrors: 5
@@ -150,6 +111,30 @@ spec:
       maxEjectionPercent: 100
       minHealthPercent: 1
       splitExternalLocalOriginErrors: true
+    portLevelSettings:
+    - connectionPool:
+        tcp:
+          connectTimeout: 2s
+          maxConnectionDuration: 30s
+          tcpKeepalive:
+            interval: 5s
+            probes: 3
+            time: 15s
+      loadBalancer:
+        localityLbSetting:
+          enabled: false
+      outlierDetection:
+        consecutive5xxErrors: 0
+        consecutiveGatewayErrors: 5
+        consecutiveLocalOriginFailures: 2
+        maxEjectionPercent: 100
+        minHealthPercent: 1
+        splitExternalLocalOriginErrors: true
+      port:
+        number: 9080
+      tls:
+        mode: ISTIO_MUTUAL
+        sni: outbound_.9080_.remote_.reviews.shop.svc.cluster.local
     tls:
       mode: ISTIO_MUTUAL
 ---
@@ -179,7 +164,7 @@ spec:
         host: reviews.shop.mesh.internal
         port:
           number: 9080
-        subset: on-others--l4u5tvkg
+        subset: failback
       weight: 75
   - match:
     - port: 9080
@@ -216,7 +201,7 @@ spec:
         host: reviews.shop.mesh.internal
         port:
           number: 9080
-        subset: on-others--l4u5tvkg
+        subset: failback
       weight: 75
 ---
 apiVersion: networking.istio.io/v1alpha3
@@ -241,9 +226,43 @@ spec:
         upstream_bind_config:
           socket_options:
           - description: TCP_USER_TIMEOUT
-            int_value: 7000
+            int_value: 30000
             level: 6
             name: 18
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        name: outbound|9080||reviews.shop.mesh.internal
+        service: reviews.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        cluster_type:
+          name: envoy.clusters.aggregate
+          typed_config:
+            '@type': type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig
+            clusters:
+            - outbound|9080||reviews.shop.svc.cluster.local
+            - outbound|9080|remote|reviews.shop.mesh.internal
+        lb_policy: CLUSTER_PROVIDED
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        name: outbound|9080|failback|reviews.shop.mesh.internal
+        service: reviews.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        cluster_type:
+          name: envoy.clusters.aggregate
+          typed_config:
+            '@type': type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig
+            clusters:
+            - outbound|9080|remote|reviews.shop.mesh.internal
+            - outbound|9080||reviews.shop.svc.cluster.local
+        lb_policy: CLUSTER_PROVIDED
 ---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication
