@@ -3,6 +3,7 @@ package snapshot
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"google.golang.org/protobuf/proto"
 	networking "istio.io/api/networking/v1alpha3"
@@ -74,9 +75,8 @@ func retainHosts(old, next *ResourceSet) (kept []resource.Change) {
 		if e := now.byName[name]; e != nil && slices.Equal(e.spec.Hosts, spec.Hosts) {
 			now.addMissingExports(e, namespaces)
 			e.addMissingLabels(spec)
-			// An EnvoyFilter may still turn the host into an aggregate, which Envoy rejects for a STATIC entry.
-			if spec.Resolution == networking.ServiceEntry_DNS && e.spec.Resolution == networking.ServiceEntry_STATIC && isInMesh && !generate.HasNoEndpoints(e.spec) {
-				e.spec.Resolution, e.changed = spec.Resolution, true
+			if isInMesh {
+				e.retainResolution(spec)
 			}
 		}
 		hosts := slices.DeleteFunc(slices.Clone(spec.Hosts), func(host string) bool {
@@ -127,6 +127,21 @@ func (h *hostIndex) addMissingExports(e *newerEntry, namespaces []string) {
 			e.spec.ExportTo, e.retainedFor, e.changed = append(e.spec.ExportTo, namespace), append(e.retainedFor, namespace), true
 			h.visible[namespace+"/"+host] = append(h.visible[namespace+"/"+host], e)
 		}
+	}
+}
+
+// retainResolution delays a change of an entry's resolution until the routes have changed.
+func (e *newerEntry) retainResolution(from *networking.ServiceEntry) {
+	const static, dns = networking.ServiceEntry_STATIC, networking.ServiceEntry_DNS
+	leadsToService := len(e.spec.Endpoints) == 1 && strings.Contains(e.spec.Endpoints[0].Address, ".svc.")
+	hasSamePorts := slices.EqualFunc(from.Ports, e.spec.Ports, func(a, b *networking.ServicePort) bool { return proto.Equal(a, b) })
+	switch {
+	case from.Resolution == dns && e.spec.Resolution == static && !generate.HasNoEndpoints(e.spec):
+		// An EnvoyFilter may still turn the host into an aggregate, which Envoy rejects for a STATIC entry.
+		e.spec.Resolution, e.changed = dns, true
+	case from.Resolution == static && len(from.Endpoints) > 0 && leadsToService && hasSamePorts:
+		// The service has moved to this cluster. Proxies would have no endpoints until they have resolved its name.
+		e.spec.Resolution, e.spec.Endpoints, e.spec.SubjectAltNames, e.changed = static, from.Endpoints, from.SubjectAltNames, true
 	}
 }
 

@@ -64,3 +64,22 @@ func TestAddPort(t *testing.T) {
 		}
 	}
 }
+
+func TestRetainResolution(t *testing.T) {
+	const static, dns = networking.ServiceEntry_STATIC, networking.ServiceEntry_DNS
+	const gateway, other, service = "192.0.2.1", "192.0.2.2", "cart.shop.svc.cluster.local"
+	entry := func(resolution networking.ServiceEntry_Resolution, address string) *networking.ServiceEntry {
+		return &networking.ServiceEntry{Resolution: resolution, Endpoints: []*networking.WorkloadEntry{{Address: address}}}
+	}
+	for name, test := range map[string]struct{ from, to, want *networking.ServiceEntry }{
+		"the service moves here": {entry(static, gateway), entry(dns, service), entry(static, gateway)},
+		"failover begins":        {entry(static, gateway), entry(dns, other), entry(dns, other)},
+		"failover ends":          {entry(dns, gateway), entry(static, other), entry(dns, other)},
+		"another gateway":        {entry(static, gateway), entry(static, other), entry(static, other)},
+	} {
+		(&newerEntry{spec: test.to}).retainResolution(test.from)
+		if diff := cmp.Diff(test.want, test.to, protocmp.Transform()); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", name, diff)
+		}
+	}
+}
