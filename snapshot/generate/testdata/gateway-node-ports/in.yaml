@@ -15,6 +15,8 @@ spec:
   namespace: shop
   gatewayApi: true
   placements:
+    - app: stock
+      clusters: [{clusterProvider: edge, cluster: a}]
     - app: web
       clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: b}]
 ---
@@ -28,7 +30,6 @@ spec:
   serviceName: web
   port: 80
   protocol: HTTP
-  scope: fleet
   ports:
     - {name: tls, port: 8443, protocol: TLS}
   externalSupport: true
@@ -40,3 +41,9 @@ spec:
   appLabel: app=web
   namespaces: []
   cidrs: []
+---
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/stock
+spec: {app: stock, appLabel: app=stock, serviceName: stock, port: 80, protocol: HTTP}
+---
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/stock/clients/web
+spec: {app: web, appLabel: app=web, namespaces: [], cidrs: []}

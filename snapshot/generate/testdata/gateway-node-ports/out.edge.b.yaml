@@ -15,34 +15,154 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-failover-5zdnv6uukefjilcg
-  namespace: istio-system
+  name: mw-shop-prod-stock-alias-xf3cna6ytb4zslyn
+  namespace: shop
 spec:
   addresses:
-  - 192.0.0.8
+  - 240.241.140.154
+  exportTo:
+  - .
+  hosts:
+  - stock.shop.svc.cluster.local
+  location: MESH_INTERNAL
+  ports:
+  - name: http-80
+    number: 80
+    protocol: HTTP
+  resolution: STATIC
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/stock
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-stock-yh6c2axue65njfi5
+  namespace: shop
+spec:
+  addresses:
+  - 240.241.140.154
   endpoints:
   - address: 192.0.2.10
     labels:
       security.istio.io/tlsMode: istio
     ports:
       http-80: 32001
-      tls: 32001
   exportTo:
   - .
   hosts:
-  - web.shop.ingress.meshwright
+  - stock.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-80
     number: 80
     protocol: HTTP
-  - name: tls
-    number: 8443
-    protocol: TLS
-  resolution: DNS
+  resolution: STATIC
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/stock
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-stock-yh6c2axue65njfi5
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  host: stock.shop.mesh.internal
+  trafficPolicy:
+    connectionPool:
+      tcp:
+        connectTimeout: 2s
+        tcpKeepalive:
+          interval: 5s
+          probes: 3
+          time: 15s
+    outlierDetection:
+      consecutive5xxErrors: 0
+      consecutiveGatewayErrors: 5
+      consecutiveLocalOriginFailures: 2
+      maxEjectionPercent: 100
+      minHealthPercent: 1
+      splitExternalLocalOriginErrors: true
+    portLevelSettings:
+    - connectionPool:
+        tcp:
+          connectTimeout: 2s
+          maxConnectionDuration: 30s
+          tcpKeepalive:
+            interval: 5s
+            probes: 3
+            time: 15s
+      outlierDetection:
+        consecutive5xxErrors: 0
+        consecutiveGatewayErrors: 5
+        consecutiveLocalOriginFailures: 2
+        maxEjectionPercent: 100
+        minHealthPercent: 1
+        splitExternalLocalOriginErrors: true
+      port:
+        number: 80
+      tls:
+        mode: ISTIO_MUTUAL
+        sni: outbound_.80_.remote_.stock.shop.svc.cluster.local
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/stock
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-stock-alias-xf3cna6ytb4zslyn
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  hosts:
+  - stock.shop.svc.cluster.local
+  http:
+  - match:
+    - port: 80
+    route:
+    - destination:
+        host: stock.shop.mesh.internal
+        port:
+          number: 80
+---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/stock
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-stock-yh6c2axue65njfi5
+  namespace: shop
+spec:
+  configPatches:
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        service: stock.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        upstream_bind_config:
+          socket_options:
+          - description: TCP_USER_TIMEOUT
+            int_value: 30000
+            level: 6
+            name: 18
 ---
 apiVersion: networking.istio.io/v1
 kind: ServiceEntry
@@ -57,12 +177,9 @@ spec:
   addresses:
   - 240.241.159.152
   endpoints:
-  - address: 192.0.2.10
+  - address: web.shop.svc.cluster.local
     labels:
       security.istio.io/tlsMode: istio
-    ports:
-      http-80: 32001
-      tls: 32001
   exportTo:
   - .
   hosts:
@@ -84,160 +201,13 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-failover-5zdnv6uukefjilcg
-  namespace: istio-system
-spec:
-  exportTo:
-  - .
-  host: web.shop.ingress.meshwright
-  subsets:
-  - name: remote
-  trafficPolicy:
-    connectionPool:
-      tcp:
-        connectTimeout: 2s
-        tcpKeepalive:
-          interval: 5s
-          probes: 3
-          time: 15s
-    loadBalancer:
-      localityLbSetting:
-        enabled: true
-    outlierDetection:
-      consecutive5xxErrors: 0
-      consecutiveGatewayErrors: 5
-      consecutiveLocalOriginFailures: 2
-      maxEjectionPercent: 100
-      minHealthPercent: 1
-      splitExternalLocalOriginErrors: true
-    portLevelSettings:
-    - connectionPool:
-        tcp:
-          connectTimeout: 2s
-          maxConnectionDuration: 30s
-          tcpKeepalive:
-            interval: 5s
-            probes: 3
-            time: 15s
-      loadBalancer:
-        localityLbSetting:
-          enabled: true
-      outlierDetection:
-        consecutive5xxErrors: 0
-        consecutiveGatewayErrors: 5
-        consecutiveLocalOriginFailures: 2
-        maxEjectionPercent: 100
-        minHealthPercent: 1
-        splitExternalLocalOriginErrors: true
-      port:
-        number: 80
-      tls:
-        mode: ISTIO_MUTUAL
-        sni: outbound_.80_.remote_.web.shop.svc.cluster.local
-    - connectionPool:
-        tcp:
-          connectTimeout: 2s
-          tcpKeepalive:
-            interval: 5s
-            probes: 3
-            time: 15s
-      loadBalancer:
-        localityLbSetting:
-          enabled: true
-      outlierDetection:
-        consecutive5xxErrors: 0
-        consecutiveGatewayErrors: 5
-        consecutiveLocalOriginFailures: 2
-        maxEjectionPercent: 100
-        minHealthPercent: 1
-        splitExternalLocalOriginErrors: true
-      port:
-        number: 8443
-      tls:
-        mode: ISTIO_MUTUAL
-        sni: outbound_.8443_.remote_.web.shop.svc.cluster.local
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
-  labels:
-    app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-web-mxcji2xanxtqx7fc
   namespace: shop
 spec:
   exportTo:
   - .
   host: web.shop.mesh.internal
-  subsets:
-  - name: remote
   trafficPolicy:
-    connectionPool:
-      tcp:
-        connectTimeout: 2s
-        tcpKeepalive:
-          interval: 5s
-          probes: 3
-          time: 15s
-    loadBalancer:
-      localityLbSetting:
-        enabled: true
-    outlierDetection:
-      consecutive5xxErrors: 0
-      consecutiveGatewayErrors: 5
-      consecutiveLocalOriginFailures: 2
-      maxEjectionPercent: 100
-      minHealthPercent: 1
-      splitExternalLocalOriginErrors: true
-    portLevelSettings:
-    - connectionPool:
-        tcp:
-          connectTimeout: 2s
-          maxConnectionDuration: 30s
-          tcpKeepalive:
-            interval: 5s
-            probes: 3
-            time: 15s
-      loadBalancer:
-        localityLbSetting:
-          enabled: true
-      outlierDetection:
-        consecutive5xxErrors: 0
-        consecutiveGatewayErrors: 5
-        consecutiveLocalOriginFailures: 2
-        maxEjectionPercent: 100
-        minHealthPercent: 1
-        splitExternalLocalOriginErrors: true
-      port:
-        number: 80
-      tls:
-        mode: ISTIO_MUTUAL
-        sni: outbound_.80_.remote_.web.shop.svc.cluster.local
-    - connectionPool:
-        tcp:
-          connectTimeout: 2s
-          tcpKeepalive:
-            interval: 5s
-            probes: 3
-            time: 15s
-      loadBalancer:
-        localityLbSetting:
-          enabled: true
-      outlierDetection:
-        consecutive5xxErrors: 0
-        consecutiveGatewayErrors: 5
-        consecutiveLocalOriginFailures: 2
-        maxEjectionPercent: 100
-        minHealthPercent: 1
-        splitExternalLocalOriginErrors: true
-      port:
-        number: 8443
-      tls:
-        mode: ISTIO_MUTUAL
-        sni: outbound_.8443_.remote_.web.shop.svc.cluster.local
     tls:
       mode: ISTIO_MUTUAL
 ---
@@ -253,191 +223,11 @@ metadata:
 spec:
   host: web.shop.svc.cluster.local
   trafficPolicy:
-    connectionPool:
-      tcp:
-        connectTimeout: 2s
-    loadBalancer:
-      localityLbSetting:
-        enabled: false
-    outlierDetection:
-      consecutive5xxErrors: 0
-      consecutiveGatewayErrors: 5
-      consecutiveLocalOriginFailures: 2
-      maxEjectionPercent: 100
-      minHealthPercent: 1
-      splitExternalLocalOriginErrors: true
     tls:
       mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
-kind: Gateway
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-external-istio-ingressgateway-bd4tfkcpjimjx7f3
-  namespace: istio-system
-spec:
-  selector:
-    istio: ingressgateway
-  servers:
-  - hosts:
-    - ./web.example.com
-    port:
-      name: http
-      number: 30080
-      protocol: HTTP
-  - hosts:
-    - ./web.example.com
-    port:
-      name: http-1
-      number: 80
-      protocol: HTTP
-  - hosts:
-    - ./web.example.com
-    port:
-      name: https
-      number: 32443
-      protocol: TLS
-    tls:
-      mode: PASSTHROUGH
-  - hosts:
-    - ./web.example.com
-    port:
-      name: https-1
-      number: 443
-      protocol: TLS
-    tls:
-      mode: PASSTHROUGH
----
-apiVersion: networking.istio.io/v1
 kind: VirtualService
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-external-istio-ingressgateway-bd4tfkcpjimjx7f3
-  namespace: istio-system
-spec:
-  exportTo:
-  - .
-  gateways:
-  - istio-system/mw-shop-prod-web-external-istio-ingressgateway-bd4tfkcpjimjx7f3
-  hosts:
-  - web.example.com
-  http:
-  - route:
-    - destination:
-        host: web.shop.ingress.meshwright
-        port:
-          number: 80
-  tls:
-  - match:
-    - port: 32443
-      sniHosts:
-      - web.example.com
-    - port: 443
-      sniHosts:
-      - web.example.com
-    route:
-    - destination:
-        host: web.shop.ingress.meshwright
-        port:
-          number: 8443
----
-apiVersion: networking.istio.io/v1
-kind: VirtualService
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-service-vew6eb4vdbvgq3bh
-  namespace: shop
-spec:
-  hosts:
-  - web.shop.svc.cluster.local
-  http:
-  - match:
-    - port: 80
-      sourceNamespace: shop
-    route:
-    - destination:
-        host: web.shop.mesh.internal
-        port:
-          number: 80
-  - match:
-    - port: 80
-    route:
-    - destination:
-        host: web.shop.svc.cluster.local
-        port:
-          number: 80
----
-apiVersion: networking.istio.io/v1alpha3
-kind: EnvoyFilter
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-failover-5zdnv6uukefjilcg
-  namespace: istio-system
-spec:
-  configPatches:
-  - applyTo: CLUSTER
-    match:
-      cluster:
-        service: web.shop.ingress.meshwright
-      context: GATEWAY
-    patch:
-      operation: MERGE
-      value:
-        upstream_bind_config:
-          socket_options:
-          - description: TCP_USER_TIMEOUT
-            int_value: 30000
-            level: 6
-            name: 18
-  - applyTo: CLUSTER
-    match:
-      cluster:
-        name: outbound|80||web.shop.ingress.meshwright
-        service: web.shop.ingress.meshwright
-      context: GATEWAY
-    patch:
-      operation: MERGE
-      value:
-        cluster_type:
-          name: envoy.clusters.aggregate
-          typed_config:
-            '@type': type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig
-            clusters:
-            - outbound|80||web.shop.svc.cluster.local
-            - outbound|80|remote|web.shop.ingress.meshwright
-        lb_policy: CLUSTER_PROVIDED
-  - applyTo: CLUSTER
-    match:
-      cluster:
-        name: outbound|8443||web.shop.ingress.meshwright
-        service: web.shop.ingress.meshwright
-      context: GATEWAY
-    patch:
-      operation: MERGE
-      value:
-        cluster_type:
-          name: envoy.clusters.aggregate
-          typed_config:
-            '@type': type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig
-            clusters:
-            - outbound|8443||web.shop.svc.cluster.local
-            - outbound|8443|remote|web.shop.ingress.meshwright
-        lb_policy: CLUSTER_PROVIDED
----
-apiVersion: networking.istio.io/v1alpha3
-kind: EnvoyFilter
 metadata:
   annotations:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
@@ -446,55 +236,18 @@ metadata:
   name: mw-shop-prod-web-mxcji2xanxtqx7fc
   namespace: shop
 spec:
-  configPatches:
-  - applyTo: CLUSTER
-    match:
-      cluster:
-        service: web.shop.mesh.internal
-      context: SIDECAR_OUTBOUND
-    patch:
-      operation: MERGE
-      value:
-        upstream_bind_config:
-          socket_options:
-          - description: TCP_USER_TIMEOUT
-            int_value: 30000
-            level: 6
-            name: 18
-  - applyTo: CLUSTER
-    match:
-      cluster:
-        name: outbound|80||web.shop.mesh.internal
-        service: web.shop.mesh.internal
-      context: SIDECAR_OUTBOUND
-    patch:
-      operation: MERGE
-      value:
-        cluster_type:
-          name: envoy.clusters.aggregate
-          typed_config:
-            '@type': type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig
-            clusters:
-            - outbound|80||web.shop.svc.cluster.local
-            - outbound|80|remote|web.shop.mesh.internal
-        lb_policy: CLUSTER_PROVIDED
-  - applyTo: CLUSTER
-    match:
-      cluster:
-        name: outbound|8443||web.shop.mesh.internal
-        service: web.shop.mesh.internal
-      context: SIDECAR_OUTBOUND
-    patch:
-      operation: MERGE
-      value:
-        cluster_type:
-          name: envoy.clusters.aggregate
-          typed_config:
-            '@type': type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig
-            clusters:
-            - outbound|8443||web.shop.svc.cluster.local
-            - outbound|8443|remote|web.shop.mesh.internal
-        lb_policy: CLUSTER_PROVIDED
+  exportTo:
+  - .
+  hosts:
+  - web.shop.mesh.internal
+  http:
+  - match:
+    - port: 80
+    route:
+    - destination:
+        host: web.shop.svc.cluster.local
+        port:
+          number: 80
 ---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication
@@ -549,3 +302,105 @@ spec:
   selector:
     matchLabels:
       app: web
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: Gateway
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-web-external-istio-ingressgateway-bd4tfkcpjimjx7f3
+  namespace: istio-system
+spec:
+  addresses:
+  - type: Hostname
+    value: istio-ingressgateway.istio-system.svc.cluster.local
+  gatewayClassName: istio
+  listeners:
+  - allowedRoutes:
+      kinds:
+      - group: gateway.networking.k8s.io
+        kind: HTTPRoute
+      namespaces:
+        from: Same
+    hostname: web.example.com
+    name: http
+    port: 80
+    protocol: HTTP
+  - allowedRoutes:
+      kinds:
+      - group: gateway.networking.k8s.io
+        kind: TLSRoute
+      namespaces:
+        from: Same
+    hostname: web.example.com
+    name: https
+    port: 443
+    protocol: TLS
+    tls:
+      mode: Passthrough
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: HTTPRoute
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-web-external-i-ghvrid2aoecmpbbq
+  namespace: istio-system
+spec:
+  hostnames:
+  - web.example.com
+  parentRefs:
+  - name: mw-shop-prod-web-external-istio-ingressgateway-bd4tfkcpjimjx7f3
+    sectionName: http
+  rules:
+  - backendRefs:
+    - name: web
+      namespace: shop
+      port: 80
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: TLSRoute
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-web-external-i-bqtbyi7wielhb5rb
+  namespace: istio-system
+spec:
+  hostnames:
+  - web.example.com
+  parentRefs:
+  - name: mw-shop-prod-web-external-istio-ingressgateway-bd4tfkcpjimjx7f3
+    sectionName: https
+  rules:
+  - backendRefs:
+    - name: web
+      namespace: shop
+      port: 8443
+---
+apiVersion: gateway.networking.k8s.io/v1beta1
+kind: ReferenceGrant
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-web-external-hbwf547aipruudoh
+  namespace: shop
+spec:
+  from:
+  - group: gateway.networking.k8s.io
+    kind: HTTPRoute
+    namespace: istio-system
+  - group: gateway.networking.k8s.io
+    kind: TLSRoute
+    namespace: istio-system
+  to:
+  - group: ""
+    kind: Service
+    name: web
