@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -199,7 +200,7 @@ func findNotForwarded(k *configuration, chains map[string]map[string]bool) (out 
 				policies[""] = r.TrafficPolicy
 				for _, s := range r.Subsets {
 					if selects(s, ep) {
-						policies[s.Name] = s.TrafficPolicy
+						policies[s.Name] = cmp.Or(s.TrafficPolicy, r.TrafficPolicy)
 					}
 				}
 			}

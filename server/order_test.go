@@ -178,7 +178,8 @@ func checkIntents(c *checkedClient, fail failFunc) {
 		if e.ExportTo[0] != "." {
 			ns = e.ExportTo[0]
 		}
-		if e.Location == networking.ServiceEntry_MESH_INTERNAL && len(k.findRules(ns, e.Hosts[0])) == 0 {
+		hasEndpoints := len(e.Endpoints) > 0 || e.WorkloadSelector != nil // an alias has none
+		if e.Location == networking.ServiceEntry_MESH_INTERNAL && hasEndpoints && len(k.findRules(ns, e.Hosts[0])) == 0 {
 			fail("namespace %s knows %s, but has no DestinationRule for it", ns, e.Hosts[0])
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 	"testing"
@@ -102,27 +103,21 @@ func rolloutAction(st *state.State, action waves.Action) rules.Command {
 	return rules.Command{Kind: rules.ControlRollout, At: fleettest.Epoch, Control: &rules.RolloutControl{Rollout: st.ActiveRollouts()[0].Path, Action: action}}
 }
 
-// serverNames lists the host, port and subset of each call that the east-west gateway of a snapshot takes.
+// serverNames lists the host and version of each call that the east-west gateway of a snapshot takes.
 func serverNames(snap *Snapshot) (names []string) {
 	isVisible := func(o *resource.Resource, exportTo []string) bool {
-		return slices.Contains(resource.VisibleNamespaces(o.Namespace, exportTo), "istio-system")
+		return len(exportTo) == 0 || slices.Contains(resource.VisibleNamespaces(o.Namespace, exportTo), "istio-system")
 	}
 	for gateway := range snap.Resources(resource.Gateway).All() {
 		for _, host := range specOf[*networking.Gateway](gateway).Servers[0].Hosts {
-			subsets := []string{""}
 			for o := range snap.Resources(resource.DestinationRule).All() {
-				if spec := specOf[*networking.DestinationRule](o); spec.Host == host && isVisible(o, spec.ExportTo) {
-					for _, subset := range spec.Subsets {
-						subsets = append(subsets, "/"+subset.Name)
-					}
+				spec := specOf[*networking.DestinationRule](o)
+				if spec.Host != host || !isVisible(o, spec.ExportTo) {
+					continue
 				}
-			}
-			for o := range snap.Resources(resource.ServiceEntry).All() {
-				if spec := specOf[*networking.ServiceEntry](o); spec.Hosts[0] == host && isVisible(o, spec.ExportTo) {
-					for _, port := range spec.Ports {
-						for _, subset := range subsets {
-							names = append(names, fmt.Sprint(strings.TrimSuffix(host, ".shop.mesh.internal"), ":", port.Number, subset))
-						}
+				for _, subset := range spec.Subsets {
+					if strings.Contains(subset.Name, intent.OtherClusters) {
+						names = append(names, path.Join(strings.TrimSuffix(host, ".shop.svc.cluster.local"), subset.Labels["version"]))
 					}
 				}
 			}
@@ -191,30 +186,32 @@ func TestRetainedRoutes(t *testing.T) {
 	breaks := func(routes string) []string {
 		return []string{"calls from edge/c1 may fail until the change arrives there, because the gateway of edge/c0 can't keep " + routes}
 	}
-	const unchanged, moved = "c0 takes [svc0:80 svc0:80/version-v1] from [c1]", "c2 takes [svc0:80 svc0:80/version-v1] from [c1]"
+	const unchanged, moved = "c0 takes [svc0 svc0/v1] from [c1]", "c2 takes [svc0 svc0/v1] from [c1]"
+	const oldHost = "calls from edge/c1 to the old host svc0.shop.mesh.internal will fail: keep the old service until its callers use new.shop.mesh.internal"
+	namesake := fleettest.ServiceSpec(1)
+	namesake.ServiceName = "svc0"
 	move := o.place([]int{2}, []int{1})
-	rename := o.service(func(s *intent.ServiceSpec) { s.GlobalName = "new.shop.mesh.internal" })
-	renumber := o.service(func(s *intent.ServiceSpec) { s.Port = 81 })
+	rename := o.service(func(s *intent.ServiceSpec) { s.ServiceName = "new" })
 	for name, test := range map[string]struct {
 		writes            []intent.Op
 		servers, warnings []string
 	}{
-		"another version": {[]intent.Op{o.split("v2")}, []string{"c0 takes [svc0:80 svc0:80/version-v1 svc0:80/version-v2] from [c1]"}, keeps("subset version-v1")},
+		"another version": {[]intent.Op{o.split("v2")}, []string{"c0 takes [svc0 svc0/v1 svc0/v2] from [c1]"}, keeps("subset version-v1")},
 		"no rule":         {[]intent.Op{fleettest.RemoveOp(retainedRule)}, []string{unchanged}, keeps("subset version-v1")},
 		"another name": {
 			[]intent.Op{rename},
-			[]string{"c0 takes [new:80 new:80/version-v1 svc0:80 svc0:80/version-v1] from [c1]"},
-			append([]string{"calls from edge/c1 to the old host svc0.shop.mesh.internal will fail: keep the old service until its callers use new.shop.mesh.internal"}, keeps("name svc0.shop.mesh.internal")...),
+			[]string{"c0 takes [new new/v1 svc0 svc0/v1] from [c1]"},
+			append([]string{oldHost}, keeps("name svc0.shop.svc.cluster.local")...),
 		},
-		"another number for the same port of the pods": {
-			[]intent.Op{renumber}, []string{"c0 takes [svc0:80 svc0:80/version-v1 svc0:81 svc0:81/version-v1] from [c1]"}, keeps("port 80"),
+		"another global name": {
+			[]intent.Op{o.service(func(s *intent.ServiceSpec) { s.GlobalName = "new.shop.mesh.internal" })}, []string{unchanged}, []string{oldHost},
 		},
 		"a move":                   {[]intent.Op{move}, []string{unchanged, moved}, keeps("the instances on edge/c0")},
 		"a move to the caller":     {[]intent.Op{o.place([]int{1}, []int{1})}, []string{unchanged, "c1 takes [] from [cluster]"}, keeps("the instances on edge/c0")},
 		"an instance for a caller": {[]intent.Op{o.place([]int{0, 1}, []int{1})}, []string{unchanged, "c1 takes [] from [cluster]"}, keeps("the instances on edge/c0")},
 		"a move and another version": {
 			[]intent.Op{move, o.split("v2")},
-			[]string{"c0 takes [svc0:80 svc0:80/version-v1 svc0:80/version-v2] from [c1]", "c2 takes [svc0:80 svc0:80/version-v1 svc0:80/version-v2] from [c1]"},
+			[]string{"c0 takes [svc0 svc0/v1 svc0/v2] from [c1]", "c2 takes [svc0 svc0/v1 svc0/v2] from [c1]"},
 			keeps("subset version-v1"),
 		},
 		"a move and then an instance for the caller": {
@@ -222,7 +219,7 @@ func TestRetainedRoutes(t *testing.T) {
 		},
 		"a move to the caller and another version": {
 			[]intent.Op{o.place([]int{1}, []int{1}), o.split("v2")},
-			[]string{"c0 takes [svc0:80 svc0:80/version-v1 svc0:80/version-v2] from [c1]", "c1 takes [] from [cluster]"},
+			[]string{"c0 takes [svc0 svc0/v1 svc0/v2] from [c1]", "c1 takes [] from [cluster]"},
 			keeps("subset version-v1"),
 		},
 		"a move by a label": {
@@ -236,7 +233,7 @@ func TestRetainedRoutes(t *testing.T) {
 			[]string{unchanged, moved},
 			keeps("the instances on edge/c0"),
 		},
-		"a caller that has confirmed nothing": {[]intent.Op{o.place([]int{0}, []int{3}), o.split("v2")}, []string{"c0 takes [svc0:80 svc0:80/version-v2] from [c3]"}, nil},
+		"a caller that has confirmed nothing": {[]intent.Op{o.place([]int{0}, []int{3}), o.split("v2")}, []string{"c0 takes [svc0 svc0/v2] from [c3]"}, nil},
 
 		"a revocation after a move":                 {[]intent.Op{move, fleettest.RemoveOp(retainedClient)}, []string{"c0 takes [] from []", "c2 takes [] from []"}, nil},
 		"a client that leaves a cluster":            {[]intent.Op{move, o.place([]int{2}, []int{3})}, []string{strings.Replace(unchanged, "c1", "c3", 1), strings.Replace(moved, "c1", "c3", 1)}, nil},
@@ -245,14 +242,14 @@ func TestRetainedRoutes(t *testing.T) {
 		"a raw policy that the former server lacks": {[]intent.Op{move, o.deny(2)}, []string{moved}, breaks("its routes for them")},
 		"another port of the pods": {
 			[]intent.Op{o.service(func(s *intent.ServiceSpec) { s.Port, s.TargetPort = 81, 8081 })},
-			[]string{"c0 takes [svc0:81 svc0:81/version-v1] from [c1]"},
+			[]string{"c0 takes [svc0 svc0/v1] from [c1]"},
 			breaks("the routes to port 80"),
 		},
 		"a narrower scope": {[]intent.Op{o.service(func(s *intent.ServiceSpec) { s.Scope = intent.ScopeZone })}, []string{"c0 takes [] from []"}, breaks("its routes for them")},
-		"a name that an outbound takes": {
-			[]intent.Op{rename, fleettest.PutOp(t, externalServicePath(0, 0), &intent.ExternalServiceSpec{App: "client", ExternalServiceName: "svc0.shop.mesh.internal", Port: 80, Protocol: "HTTP"})},
-			[]string{"c0 takes [new:80 new:80/version-v1] from [c1]"},
-			breaks("the routes to name svc0.shop.mesh.internal"),
+		"a name that another service takes": {
+			[]intent.Op{rename, fleettest.PutOp(t, fleettest.ServicePath(0, 1), namesake)},
+			[]string{"c0 takes [new new/v1] from [c1]"},
+			breaks("the routes to name svc0.shop.svc.cluster.local"),
 		},
 		"another port of the gateway": {
 			[]intent.Op{o.cluster(0, func(s *intent.ClusterSpec) { s.Gateways[0].Ports = &intent.GatewayPorts{TLS: 16443} })},
@@ -303,7 +300,7 @@ func TestRenameWarning(t *testing.T) {
 // TestRetainedRoutesOfRollouts checks that a server keeps the old routes from its step on, and the new ones after a rollback.
 func TestRetainedRoutesOfRollouts(t *testing.T) {
 	o := drainingRouteOps{t}
-	const both = " takes [svc0:80 svc0:80/version-v1 svc0:80/version-v2] from [c1]"
+	const both = " takes [svc0 svc0/v1 svc0/v2] from [c1]"
 	for _, actions := range [][]waves.Action{{waves.Promote, waves.Promote, waves.Promote}, {waves.Promote, waves.Abort, waves.Promote, waves.Promote}} {
 		m := o.fleet(0, 1, 2)
 		o.run(m, rolloutOf([]int{2, 0, 1}, o.place([]int{2}, []int{1}), o.split("v2")))
@@ -330,7 +327,7 @@ func TestRetainedRoutesOfRestore(t *testing.T) {
 	m.MustApply(t, o.split("v2"))
 	m.MustApply(t, o.split("v3"))
 	o.run(m, rules.Command{Kind: rules.Restore, Backup: backup})
-	if diff := cmp.Diff([]string{"c0 takes [svc0:80 svc0:80/version-v1 svc0:80/version-v2 svc0:80/version-v3] from [c1]"}, describeServers(m)); diff != "" {
+	if diff := cmp.Diff([]string{"c0 takes [svc0 svc0/v1 svc0/v2 svc0/v3] from [c1]"}, describeServers(m)); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 }
@@ -382,6 +379,7 @@ func (o drainingRouteOps) randomCommand(rt *rapid.T, st *state.State) rules.Comm
 		ops = append(ops, o.split(drawOne(rt, "version", "v1", "v2")))
 	case 4, 5:
 		ops = append(ops, o.service(func(s *intent.ServiceSpec) {
+			s.ServiceName = drawOne(rt, "service", "svc0", "svc0", "svc1")
 			s.GlobalName = drawOne(rt, "name", "", "one.example.com", "svc1.shop.mesh.internal")
 			s.Port, s.TargetPort = rapid.IntRange(80, 81).Draw(rt, "port"), rapid.SampledFrom([]int{8080, 8080, 0}).Draw(rt, "target port")
 			s.Scope = intent.Scope(drawOne(rt, "scope", "", "", "fleet", "region"))

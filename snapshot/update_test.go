@@ -152,27 +152,27 @@ func typeChangeTests(t *testing.T) []typeChangeTest {
 	}
 	return []typeChangeTest{
 		{"a routing rule", fleettest.PutOp(t, in+"/routing-rules/r", rule), slices.Concat(
-			on("c7", "DestinationRule", "ServiceEntry", "VirtualService"), on("c8", "DestinationRule", "VirtualService"))},
+			on("c7", "DestinationRule", "VirtualService"), on("c8", "DestinationRule", "VirtualService"))},
 		{"a deleted routing rule", fleettest.RemoveOp(in + "/routing-rules/r"), slices.Concat(
-			on("c7", "DestinationRule", "ServiceEntry", "VirtualService"), on("c8", "DestinationRule", "VirtualService"))},
+			on("c7", "DestinationRule", "VirtualService"), on("c8", "DestinationRule", "VirtualService"))},
 		{"a DENY access point", fleettest.PutOp(t, in+"/clients/c/access-points/never", denied), on("c7", "AuthorizationPolicy")},
 		{"accepted tokens", fleettest.PutOp(t, in, tokens), on("c7", "RequestAuthentication")},
 		{"external clients", fleettest.PutOp(t, in, &exposed), on("c7", "AuthorizationPolicy", "Gateway", "VirtualService")},
 		{"no mesh", fleettest.PutOp(t, fleettest.ServicePath(7, 5), withoutMesh), slices.Concat(
-			on("c7", "AuthorizationPolicy", "DestinationRule", "Gateway", "NetworkPolicy", "PeerAuthentication", "Service", "ServiceEntry"),
-			on("c8", "DestinationRule", "EndpointSlice", "Service", "ServiceEntry", "VirtualService"))},
-		{"headless", fleettest.PutOp(t, fleettest.ServicePath(7, 6), headless), on("c7", "ServiceEntry")},
+			on("c7", "AuthorizationPolicy", "DestinationRule", "Gateway", "NetworkPolicy", "PeerAuthentication", "Service"),
+			on("c8", "DestinationRule", "EndpointSlice", "EnvoyFilter", "Service", "ServiceEntry", "VirtualService"))},
+		{"headless", fleettest.PutOp(t, fleettest.ServicePath(7, 6), headless), nil},
 		{"an outbound", fleettest.PutOp(t, tg+"/outbound-intents/o", api), on("c8", "ServiceEntry")},
 		{"an outbound through the egress gateway", fleettest.PutOp(t, tg+"/outbound-intents/o", &through), on("c8", "AuthorizationPolicy", "DestinationRule", "Gateway", "ServiceEntry", "VirtualService")},
 		{"a deleted outbound", fleettest.RemoveOp(tg + "/outbound-intents/o"), on("c8", "AuthorizationPolicy", "DestinationRule", "Gateway", "ServiceEntry", "VirtualService")},
 		{"an Istio resource", fleettest.PutOp(t, tg+"/istio-resources/r", fleettest.IstioResourceSpec("r", 2)), on("c2", "VirtualService")},
 		{"a deleted Istio resource", fleettest.RemoveOp(tg + "/istio-resources/r"), on("c2", "VirtualService")},
 		{"a Sidecar", fleettest.PutOp(t, fleettest.GroupPath(7), scoped), slices.Concat(on("c7", "Sidecar"), on("c8", "Sidecar"))},
-		{"another cluster for clients", fleettest.PutOp(t, fleettest.GroupPath(7), spread), on("c2", "DestinationRule", "EndpointSlice", "Namespace", "Service", "ServiceEntry", "Sidecar", "VirtualService")},
+		{"another cluster for clients", fleettest.PutOp(t, fleettest.GroupPath(7), spread), on("c2", "DestinationRule", "EndpointSlice", "EnvoyFilter", "Namespace", "Service", "ServiceEntry", "Sidecar", "VirtualService")},
 		{"a deleted service", fleettest.RemoveOp(fleettest.ServicePath(7, 4)), slices.Concat(
-			on("c2", "DestinationRule", "ServiceEntry", "Sidecar", "VirtualService"),
-			on("c7", "AuthorizationPolicy", "DestinationRule", "Gateway", "PeerAuthentication", "ServiceEntry"),
-			on("c8", "DestinationRule", "ServiceEntry", "Sidecar", "VirtualService"))},
+			on("c2", "DestinationRule", "EnvoyFilter", "ServiceEntry", "Sidecar", "VirtualService"),
+			on("c7", "AuthorizationPolicy", "DestinationRule", "Gateway", "PeerAuthentication"),
+			on("c8", "DestinationRule", "EnvoyFilter", "ServiceEntry", "Sidecar", "VirtualService"))},
 	}
 }
 

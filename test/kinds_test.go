@@ -40,7 +40,7 @@ spec:
 		{
 			"cluster", "/v2/cluster-providers/edge/clusters/shop-3",
 			"{metadata: {name: shop-3, labels: {tier: extra}}, spec: {gateways: [{name: ew, role: eastwest, addresses: [192.0.2.30]}]}}",
-			map[string]int{"edge/shop-2": 1}, // The callers can now fail over, and get the filter that notices a silent link.
+			map[string]int{"edge/shop-2": 0}, // The callers get another endpoint.
 		},
 		{"group", groups + "staging", "{metadata: {name: staging}, spec: {namespace: stage, sidecarScope: true, placements: [{app: a, clusters: [" + edge1 + "]}]}}", map[string]int{"edge/shop-1": 1}},
 		{"inbound", shopIntents + "/inbound-intents/stock", "{metadata: {name: stock}, spec: {app: catalog, appLabel: app=stock, serviceName: stock, port: 5432, protocol: TCP, authorization: open, externalSupport: true, externalName: stock.example.com}}", map[string]int{"edge/shop-1": 4}},

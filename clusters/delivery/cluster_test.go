@@ -173,7 +173,7 @@ func TestReplicas(t *testing.T) {
 	expect(t, "both have everything", []string{"InSync ", "InSync"}, state())
 
 	// The second one keeps an object for make before break.
-	const typeName = "networking.istio.io/ServiceEntry"
+	const typeName = "networking.istio.io/DestinationRule"
 	second.Sent(typeName, "with a removed host", r.State().Revision()+1)
 	second.Acknowledged(typeName, "with a removed host")
 	expect(t, "a replica with a surplus object", []string{behind, "Pending"}, state())

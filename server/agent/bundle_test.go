@@ -97,7 +97,7 @@ func TestBundle(t *testing.T) {
 		{record(func(s *intent.ClusterSpec) { s.Istio = &intent.IstioInstall{Version: "1.29.6", Revision: "canary"} }), sidecarKinds},
 		{record(func(s *intent.ClusterSpec) { s.DataPlane = intent.Ambient }), "Namespace NetworkPolicy ServiceEntry HTTPRoute"},
 		{record(func(*intent.ClusterSpec) {}), sidecarKinds},
-		{record(func(s *intent.ClusterSpec) { s.Delivery = intent.DeliverBundle }), "Namespace Secret NetworkPolicy ServiceEntry DestinationRule VirtualService HTTPRoute"},
+		{record(func(s *intent.ClusterSpec) { s.Delivery = intent.DeliverBundle }), "Namespace Secret NetworkPolicy ServiceEntry DestinationRule VirtualService EnvoyFilter HTTPRoute"},
 	} {
 		f.store.MustApply(t, step.op)
 		want := f.waitForBundle(a, h)

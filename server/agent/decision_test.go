@@ -312,11 +312,10 @@ func TestOlderBackup(t *testing.T) {
 		}
 		return got != nil
 	})
-	want := &intent.Hold{Timeline: f.store.State().Timeline().ID, Created: 4, Deleted: 1, Objects: []intent.HeldObject{
+	want := &intent.Hold{Timeline: f.store.State().Timeline().ID, Created: 2, Replaced: 1, Deleted: 1, Objects: []intent.HeldObject{
 		{Effect: intent.Created, Kind: "AuthorizationPolicy", Namespace: "shop", Name: "mw-p-g0-in0-c-allow-c7zuom2ajkmbyyg4"},
 		{Effect: intent.Deleted, Kind: "AuthorizationPolicy", Namespace: "shop", Name: "mw-p-g0-in0-allow-mxd43m36ri7oc7wr"},
-		{Effect: intent.Created, Kind: "ServiceEntry", Namespace: "istio-system", Name: "mw-p-g0-in0-gateway-tudepvibybrs2yqq"},
-		{Effect: intent.Created, Kind: "DestinationRule", Namespace: "istio-system", Name: "mw-p-g0-in0-gateway-tudepvibybrs2yqq"},
+		{Effect: intent.Replaced, Kind: "DestinationRule", Namespace: "shop", Name: "mw-p-g0-in0-service-ymintvnepepdph4w"},
 		{Effect: intent.Created, Kind: "Gateway", Namespace: "istio-system", Name: "mw-p-g0-in0-2zx6hzwsrcm5ja5h"},
 	}}
 	if diff := cmp.Diff(want, got); diff != "" {

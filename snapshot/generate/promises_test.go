@@ -27,17 +27,17 @@ var promises = []struct {
 }{
 	{
 		"client and server in one cluster",
-		[]string{"DestinationRule/service ISTIO_MUTUAL", "AuthorizationPolicy/allow", "PeerAuthentication STRICT", "VirtualService/service version-v2", "no Gateway", "no ServiceEntry/gateway"},
+		[]string{"DestinationRule/service ISTIO_MUTUAL", "AuthorizationPolicy/allow", "PeerAuthentication STRICT", "VirtualService/service version-v2", "no Gateway", "no EnvoyFilter"},
 		map[string]string{"HTTP": "same-cluster-http", "GRPC": "same-cluster-grpc", "TCP": "same-cluster-tcp", "TLS": "same-cluster-tls"},
 	},
 	{
 		"different clusters",
-		[]string{"Gateway AUTO_PASSTHROUGH", "ServiceEntry/gateway", "DestinationRule/gateway", "ServiceEntry/main MESH_INTERNAL", "DestinationRule/main ISTIO_MUTUAL"},
+		[]string{"Gateway AUTO_PASSTHROUGH", "DestinationRule/service remote", "ServiceEntry/main MESH_INTERNAL", "DestinationRule/main ISTIO_MUTUAL"},
 		map[string]string{"HTTP": "cross-cluster-http", "GRPC": "grpc", "TCP": "tcp", "TLS": "tls"},
 	},
 	{
 		"routing rules, with the same subsets on both sides",
-		[]string{"DestinationRule/gateway version-v2", "DestinationRule/main version-v2", "VirtualService/main version-v2", "VirtualService/service version-v2"},
+		[]string{"DestinationRule/service version-v2-on-remote", "DestinationRule/main version-v2", "VirtualService/main version-v2", "VirtualService/service version-v2"},
 		map[string]string{"HTTP": "routing-version-http", "GRPC": "routing-version-grpc", "TCP": "routing-version-tcp", "TLS": "routing-version-tls"},
 	},
 	{
@@ -49,7 +49,7 @@ var promises = []struct {
 	{"traffic policy", []string{"DestinationRule/service connectionPool", "DestinationRule/main connectionPool"}, sameForAll("traffic-policy")},
 	{
 		"the Kubernetes name where the service does not run",
-		[]string{"VirtualService/alias", "DestinationRule/alias sni"},
+		[]string{"VirtualService/alias", "DestinationRule/main sni"},
 		map[string]string{"HTTP": "cross-cluster-http", "GRPC": "grpc", "TCP": "tcp", "TLS": "tls"},
 	},
 	{
@@ -100,7 +100,7 @@ var promises = []struct {
 	{"mutual TLS: NONE", []string{"DestinationRule/service", "PeerAuthentication PERMISSIVE"}, sameForAll("tls-none")},
 	{
 		"headless",
-		[]string{"ServiceEntry/gateway 8080", "ServiceEntry/main"},
+		[]string{"Gateway AUTO_PASSTHROUGH", "ServiceEntry/main"},
 		map[string]string{"HTTP": "headless-http", "GRPC": sameAs("HTTP"), "TCP": "headless-tcp", "TLS": sameAs("TCP")},
 	},
 	{

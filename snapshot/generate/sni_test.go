@@ -57,7 +57,6 @@ func (f *generatedFleet) checkSNIs(t testing.TB, cluster *intent.Object) {
 			}
 		}
 	}
-	f.checkStatedSNIs(t, cluster)
 }
 
 // sentSNIs lists the SNIs that callers send to an endpoint.
@@ -82,28 +81,6 @@ func statedSNI(policy *networking.TrafficPolicy, sent sni) sni {
 		}
 	}
 	return sent
-}
-
-// checkStatedSNIs checks that an SNI that the DestinationRule of an alias sets is one that
-// callers in its namespace send anyway. So checkSNIs has checked it.
-func (f *generatedFleet) checkStatedSNIs(t testing.TB, cluster *intent.Object) {
-	t.Helper()
-	for r, rule := range specsOf[*networking.DestinationRule](f, cluster.Path) {
-		for _, p := range rule.GetTrafficPolicy().GetPortLevelSettings() {
-			stated := p.GetTls().GetSni()
-			if !strings.HasPrefix(stated, "outbound_.") || !isKubernetesName(rule.Host) {
-				continue
-			}
-			if len(f.findEntry(cluster.Path, r.Namespace, rule.Host).GetEndpoints()) > 0 {
-				continue // it is a per-cluster name below a Kubernetes name, and no alias
-			}
-			host := stated[strings.LastIndex(stated, "_.")+len("_."):]
-			entry := f.findEntry(cluster.Path, r.Namespace, host)
-			if entry == nil || stated != (sni{p.Port.Number, "", host}).String() || portName(entry, p.Port.Number) == "" {
-				t.Errorf("%s on %s sets the SNI %s, which no gateway accepts", nameOf(r), cluster.Path, stated)
-			}
-		}
-	}
 }
 
 // findOtherTLS returns why calls by a DestinationRule may not use mutual TLS with an SNI of

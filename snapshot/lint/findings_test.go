@@ -60,9 +60,9 @@ func TestNewFindings(t *testing.T) {
 			"Istio resource four on edge/c1: " + conflict("shop/four,shop/one", "*/a.example"),
 		}},
 		{"the cause is gone", []intent.Op{putVirtualService(t, "two", "b.example", "cart", 0, 1)}, nil},
-		{"a route for the global name of a service", []intent.Op{putVirtualService(t, "five", "d.example", global, 0, 1)}, nil},
+		{"a route for the global name of a service", []intent.Op{putVirtualService(t, "five", "d.example", global, 1)}, nil},
 		{"the service is deleted", []intent.Op{fleettest.RemoveOp(fleettest.ServicePath(0, 0))}, []string{
-			"Istio resource five on edge/c0, edge/c1: IST0101: Referenced host not found: \"" + global + "\"",
+			"Istio resource five on edge/c1: IST0101: Referenced host not found: \"" + global + "\"",
 		}},
 		{"a route for the Kubernetes name of a service", []intent.Op{putVirtualService(t, "six", kubernetes, "cart", 0, 1)}, nil},
 		{"the service is back, with a route of its own", fleettest.ServiceOps(t, 0, 0), []string{

@@ -50,13 +50,13 @@ func TestBuildMutualTLS(t *testing.T) {
 }
 
 // TestIngressOfSharedService checks that an ingress routes to other clusters only if the service has the
-// entries for that, which needs the target ports of all its intents.
+// entries for that, which depends on all its intents. With tlsType SIMPLE, all ports must be TLS ports.
 func TestIngressOfSharedService(t *testing.T) {
 	type result struct {
 		Host    string
 		Entries int
 	}
-	for targetPort, want := range map[int]result{0: {"svc0.shop.svc.cluster.local", 0}, 9090: {"svc0.shop.ingress.meshwright", 1}} {
+	for protocol, want := range map[intent.Protocol]result{"TCP": {"svc0.shop.svc.cluster.local", 0}, "TLS": {"svc0.shop.ingress.meshwright", 1}} {
 		store := fleettest.NewMemoryStore()
 		for i := range 2 {
 			cluster := fleettest.ClusterSpec(i)
@@ -69,13 +69,14 @@ func TestIngressOfSharedService(t *testing.T) {
 
 		exposed, other := fleettest.ServiceSpec(0), fleettest.ServiceSpec(0)
 		exposed.TargetPort, exposed.ExternalSupport, exposed.ExternalName, exposed.Scope = 8080, true, "shop.example.com", intent.ScopeFleet
-		other.Port, other.TargetPort = 9090, targetPort
+		exposed.Protocol, exposed.Management = "TLS", &intent.Management{TLSType: intent.TLSSimple}
+		other.Port, other.TargetPort, other.Protocol, other.Management = 9090, 9090, protocol, exposed.Management
 		_, st, _ := store.MustChange(t, fleettest.PutOp(t, fleettest.ServicePath(0, 0), exposed), fleettest.PutOp(t, fleettest.ServicePath(0, 1), other))
 
 		unit := plan.Build(st, st.Get(fleettest.ServicePath(0, 0)), st.Get(fleettest.ClusterPath(0)))
-		got := result{unit.Inbound.Ingress.Listeners[0].HTTP[0].Destinations[0].Host, len(unit.Service.IngressEntries)}
+		got := result{unit.Inbound.Ingress.Listeners[0].Destinations[0].Host, len(unit.Service.IngressEntries)}
 		if got != want {
-			t.Errorf("target port %d: got %+v, want %+v", targetPort, got, want)
+			t.Errorf("%s: got %+v, want %+v", protocol, got, want)
 		}
 	}
 }
