@@ -60,7 +60,7 @@ func followCluster(t *testing.T, n *Node, name string) *followingIstiod {
 func (f *followingIstiod) describe() (out []string) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	for kind, pattern := range map[string]string{"Gateway": `catalog\.shop\.mesh\.internal`, "DestinationRule": `version-v\d`, "AuthorizationPolicy": `sa/(till|batch)`} {
+	for kind, pattern := range map[string]string{"Gateway": `catalog\.shop\.svc\.cluster\.local`, "DestinationRule": `version-v\d`, "AuthorizationPolicy": `sa/(till|batch)`} {
 		for typeURL, r := range f.latest {
 			for _, o := range r.Resources {
 				if strings.HasSuffix(typeURL, "/"+kind) {
@@ -77,7 +77,7 @@ func (f *followingIstiod) describe() (out []string) {
 // cluster c of its clients is offline.
 func TestRoutesStayForOfflineCaller(t *testing.T) {
 	t.Parallel()
-	const host, serviceURL = "catalog.shop.mesh.internal", tgURL + "/inbound-intents/catalog"
+	const host, serviceURL = "catalog.shop.svc.cluster.local", tgURL + "/inbound-intents/catalog"
 	n, istiods := start(t, testConfig(t)), map[string]*followingIstiod{}
 	put := func(path, spec string) (warnings []string) {
 		t.Helper()
