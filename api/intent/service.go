@@ -38,6 +38,7 @@ type ServiceSpec struct {
 	PerClusterNames bool                   `json:"perClusterNames,omitempty" service:"shared"`
 	TrafficPolicy   *routing.TrafficPolicy `json:"trafficPolicy,omitempty" service:"parts"`
 	Authorization   string                 `json:"authorization,omitempty"`   // clients (default), audit, open
+	Peers           string                 `json:"peers,omitempty"`           // allow or deny; the default depends on the app's service account
 	ExactPrincipals bool                   `json:"exactPrincipals,omitempty"` // policies list each trust domain, and use no pattern
 	JWT             []JWTRule              `json:"jwt,omitempty" max:"32"`
 
@@ -149,6 +150,7 @@ func (s *ServiceSpec) validate(v *field.Violations) {
 	s.validateExternalName(v.In("externalName"))
 	v.In("serviceMesh").OneOf(s.ServiceMesh, "istio", "none")
 	v.In("authorization").OneOf(s.Authorization, "", AuthorizeClients, AuthorizeAudit, AuthorizeOpen)
+	v.In("peers").OneOf(s.Peers, "", PeersAllow, PeersDeny)
 	if m := s.Management; m != nil {
 		v.In("management").In("sidecarProxy").OneOf(m.SidecarProxy, "", "yes", "no")
 		v.In("management").In("tlsType").OneOf(m.TLSType, "", TLSMutual, TLSSimple, TLSNone)
@@ -325,4 +327,10 @@ const (
 	AuthorizeClients = "clients" // only declared clients may call, each as its access says
 	AuthorizeAudit   = "audit"   // everybody may call, even without TLS, and proxies log the calls that clients would refuse
 	AuthorizeOpen    = "open"    // everybody may call
+)
+
+// The values of ServiceSpec.Peers, which says whether the pods of a service may call each other.
+const (
+	PeersAllow = "allow"
+	PeersDeny  = "deny"
 )

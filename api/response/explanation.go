@@ -115,6 +115,7 @@ type Cause string
 // The causes of allowed calls.
 const (
 	CauseClient         Cause = "Client"         // the app is a client, or has an external service, and its intents allow the call
+	CausePeer           Cause = "Peer"           // the pods of the service may call each other
 	CauseSharedIdentity Cause = "SharedIdentity" // proxies can't tell the app from another one that may call
 	CauseOpen           Cause = "Open"           // the service does not limit its callers
 	CauseAudit          Cause = "Audit"          // the service only logs the calls that it would refuse

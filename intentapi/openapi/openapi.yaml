@@ -1330,6 +1330,13 @@ components:
             - `zone`, `region`, `label:KEY`: the clusters that have the same value as the caller's. A cluster without
               a value has only its own instance.
             - `fleet`: all clusters, the nearest first.
+        peers:
+          type: string
+          enum: [allow, deny]
+          description: |
+            Whether the service's pods on one cluster may call each other, on all ports. The default is `allow` if the
+            app has a service account of its own. It is `deny` if the account is unknown, is `default`, or is shared
+            with another app. If the app is a client of its own service, by default only that entry applies.
         exactPrincipals:
           type: boolean
           description: |
@@ -2742,7 +2749,7 @@ components:
       type: string
       description: 'The reason for a verdict. A hop that merely passes the call on has none.'
       enum:
-        [Client, SharedIdentity, Open, Audit, NotAClient, NoAccessPoint, Denied, ClientNotPlaced, ServiceNotPlaced, UnknownName,
+        [Client, Peer, SharedIdentity, Open, Audit, NotAClient, NoAccessPoint, Denied, ClientNotPlaced, ServiceNotPlaced, UnknownName,
          OutOfScope, SidecarScope, NoGateway, NoGatewayRoute, NoEndpoints, Aborted, Redirected, TLSMode, Identity, Quarantined, RawPolicy,
          Outdated, DependsOnRequest, NeedsToken, Condition, NotEvaluated, UndeclaredHost, NotConfirmed, UnknownRevision, TooManyClusters,
          NoDNSCapture, NoReadyPod, NoKubernetesService, WrongPort, GatewayDown, NoSidecar, DifferentRoots, TrustDomain, ServiceAccount,

@@ -98,6 +98,7 @@ var groupFields = []optionalField[*intent.GroupSpec]{
 	{"appLabels", 70, func(_ *FleetBuilder, s *intent.GroupSpec) {
 		s.AppLabels = map[string]map[string]string{"server": {"app.kubernetes.io/name": "server", "release": "a"}, "web": {"app": "web", "release": "a"}}
 	}},
+	{"job's account", 30, func(_ *FleetBuilder, s *intent.GroupSpec) { setAccount(&s.ServiceAccounts, "job", "server-sa") }},
 	{"server by label", 40, func(b *FleetBuilder, s *intent.GroupSpec) { s.Placements[0].Selector = b.selector() }},
 	{"server by EMCO's label", 30, func(_ *FleetBuilder, s *intent.GroupSpec) {
 		s.Placements[0].Clusters = append(s.Placements[0].Clusters, intent.ClusterRef{ClusterProvider: "edge", ClusterLabel: "core"})
@@ -309,6 +310,9 @@ var serviceFields = []optionalField[*intent.ServiceSpec]{
 	}},
 	{"scope", 60, func(b *FleetBuilder, s *intent.ServiceSpec) {
 		s.Scope = intent.Scope(b.one("scope", "fleet", "cluster", "fleet", "zone", "region", "label:ring", "label:core"))
+	}},
+	{"peers", 30, func(b *FleetBuilder, s *intent.ServiceSpec) {
+		s.Peers = b.one("peers", intent.PeersAllow, intent.PeersDeny)
 	}},
 	{"exactPrincipals", 10, func(_ *FleetBuilder, s *intent.ServiceSpec) { s.ExactPrincipals = true }},
 	{"perClusterNames", 20, func(_ *FleetBuilder, s *intent.ServiceSpec) { s.PerClusterNames = true }},

@@ -36,6 +36,7 @@ const (
 	ByCluster                Index = "cluster"      // cluster → group or Istio resource that names it
 	BySelecting              Index = "selecting"    // "" → group or Istio resource with a selector
 	ByClientGroup            Index = "clientgroup"  // group → client of another group's service
+	ByAccount                Index = "account"      // project:namespace:service account/app → group or client that declares it
 	ByEntryAddress           Index = "entryaddress" // address of a ServiceEntry → Istio resource
 	ByRuleHost               Index = "rulehost"     // see RuleHosts → Istio resource
 
@@ -113,7 +114,7 @@ func (s *State) has(c Index, value string) bool {
 	return false
 }
 
-// keysOf returns the index keys of an object. Those of services, external services and
+// keysOf returns the index keys of an object. Those of services, clients, external services and
 // Istio resources also depend on their group: see [changesIndexKeys].
 func (s *State) keysOf(o *intent.Object) []string {
 	var keys []string
@@ -170,6 +171,9 @@ func (s *State) keysOf(o *intent.Object) []string {
 		if other := spec.MirrorTarget(o.Path); other != "" {
 			add(ByMirror, string(other))
 		}
+	}
+	for _, account := range s.DeclaredAccounts(o) {
+		add(ByAccount, account.indexPrefix()+account.App.Name)
 	}
 	if set := o.Metadata.Labels[intent.SetLabel]; set != "" {
 		add(BySet, set)
@@ -272,11 +276,10 @@ func changesIndexKeys(old, next *intent.Object) bool {
 	return was.Namespace != is.Namespace || !maps.EqualFunc(was.AppLabels, is.AppLabels, maps.Equal)
 }
 
-// namespacedObjects returns the objects of a group whose index keys contain its
-// namespace.
+// namespacedObjects returns the objects whose index keys contain a group's namespace.
 func (s *State) namespacedObjects(group intent.Path) []*intent.Object {
-	var out []*intent.Object
-	for _, k := range []intent.Kind{intent.KindService, intent.KindExternalService, intent.KindIstioResource} {
+	out := slices.Collect(s.objectsAt(s.CrossGroupClients(group)))
+	for _, k := range []intent.Kind{intent.KindService, intent.KindClient, intent.KindExternalService, intent.KindIstioResource} {
 		out = slices.AppendSeq(out, s.List(k, group))
 	}
 	return out

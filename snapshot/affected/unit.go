@@ -88,6 +88,7 @@ func newFinder(old, next *state.State, changes []state.Change) finder {
 		f.addChoosers(next.SelectingByLabel(labels...))
 	}
 	f.add(servicesWithChangedPatterns(old, next, changes)...)
+	f.addAppsSharingAccounts(old, next, changes)
 	for group := range f.groups {
 		f.addGroup(old, next, group)
 	}

@@ -42,6 +42,8 @@ func policyName(policy *plan.Policy) string {
 		role = roleWaypoint
 	case policy.Kind == plan.OpenPortPolicy:
 		role = roleOpen
+	case policy.Kind == plan.PeerPolicy:
+		role = naming.Peers
 	case policy.Action == intent.Deny:
 		role = roleDeny
 	}

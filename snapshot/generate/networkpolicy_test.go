@@ -51,7 +51,7 @@ func TestNetworkPolicyAdmitsIngressGateway(t *testing.T) {
 }
 
 // checkNetworkPolicy checks that every rule has peers and ports: a rule without peers
-// would accept everybody, and one without ports would open every port.
+// would accept everybody, and one without ports would open every port. Only the selected pods themselves get all ports.
 func checkNetworkPolicy(t testing.TB, r *resource.Config) {
 	t.Helper()
 	spec := r.Spec.(*structpb.Struct).AsMap()["spec"].(map[string]any)
@@ -61,6 +61,10 @@ func checkNetworkPolicy(t testing.TB, r *resource.Config) {
 	if selector, _ := spec["podSelector"].(map[string]any); selector["matchLabels"] == nil {
 		t.Errorf("%s selects every pod", r.Name)
 	}
+	ownPods := []any{map[string]any{
+		"namespaceSelector": map[string]any{"matchLabels": map[string]any{"kubernetes.io/metadata.name": r.Namespace}},
+		"podSelector":       spec["podSelector"],
+	}}
 	rules, _ := spec["ingress"].([]any)
 	for _, rule := range rules {
 		fields := rule.(map[string]any)
@@ -68,7 +72,7 @@ func checkNetworkPolicy(t testing.TB, r *resource.Config) {
 			t.Errorf("%s accepts everybody: %v", r.Name, rule)
 		}
 		ports, _ := fields["ports"].([]any)
-		if len(ports) == 0 {
+		if len(ports) == 0 && !reflect.DeepEqual(fields["from"], ownPods) {
 			t.Errorf("%s opens every port: %v", r.Name, rule)
 		}
 		for _, port := range ports {

@@ -44,6 +44,26 @@ var warners = map[intent.Kind][]func(st *state.State, unit *intent.Object) []pla
 	intent.KindIstioResource:   {istioResourceWarnings, sharedAddressWarnings, deletedClusterWarnings},
 }
 
+// oneTimeWarners find defaults that suit most services, but break some. Only the write that introduces such a
+// warning reports it, so that it does not clutter the status.
+var oneTimeWarners = []func(st *state.State, service *intent.Object) []plan.Problem{peerWarnings}
+
+// oneTimeWarnings returns the warnings of the oneTimeWarners that a unit has in next, but not in old.
+func oneTimeWarnings(old, next *state.State, unit *intent.Object) (out []plan.Problem) {
+	if unit.Kind() != intent.KindService {
+		return nil
+	}
+	was := old.Get(unit.Path)
+	for _, warn := range oneTimeWarners {
+		for _, problem := range warn(next, unit) {
+			if was == nil || !slices.Contains(warn(old, was), problem) {
+				out = append(out, problem)
+			}
+		}
+	}
+	return out
+}
+
 // A clusterWarner returns the messages about a unit on one cluster. They may depend only on the cluster's
 // class in [plan.ClusterClasses], because equal clusters are asked once.
 type clusterWarner func(cluster *intent.Object) []string

@@ -44,6 +44,7 @@ func collectWarnings(ctx context.Context, d *diff.Diff, canRead func(intent.Path
 func (w *writeWarnings) addUnit(d *diff.Diff, unit *intent.Object) {
 	general := w.fleet.warnings(unit, d.Clusters)
 	w.add(general)
+	w.add(oneTimeWarnings(d.Old, d.New, unit))
 	for class, clusters := range d.Classifier(d.New, unit, d.Parts(unit.Path)).Partition(d.Clusters(d.New, unit)) {
 		problems := slices.Clone(class.Output().Problems)
 		w.add(slices.DeleteFunc(problems, func(p plan.Problem) bool { return slices.Contains(general, p) }), clusters...)

@@ -38,6 +38,7 @@ const (
 	IngressPolicy                    // the ingress gateways
 	WaypointPolicy                   // callers that must pass a waypoint
 	OpenPortPolicy                   // everybody, at the open ports of the pods
+	PeerPolicy                       // the service's own pods
 )
 
 // An AccessRule matches the calls of some callers that are within one of its scopes.
@@ -106,7 +107,7 @@ func planAccess(p *service, x *Ingress, out *report) Access {
 // restrictsCallers reports whether calls are limited to declared clients at all.
 func (p *service) restrictsCallers() bool { return intent.RestrictsCallers(p.intent) }
 
-// clientPolicies returns the policies of the declared clients. The service's authorization decides
+// clientPolicies returns the policies of the declared clients and the peers. The service's authorization decides
 // who may call:
 //
 //   - open: there are no policies, apart from those of [openPolicies].
@@ -149,7 +150,7 @@ func clientPolicies(p *service, out *report) (policies []Policy) {
 	if !hasAllow {
 		policies = append(policies, Policy{Kind: DefaultPolicy, Owner: p.intent.Path, Action: intent.Allow})
 	}
-	return policies
+	return append(policies, peerPolicies(p)...)
 }
 
 // clientCallers returns how to recognize a client: by its service account in each

@@ -19,7 +19,7 @@ type NetworkPolicy struct {
 // A NetworkRule lets peers connect to the target ports of some service ports.
 type NetworkRule struct {
 	Peers []Peer
-	Ports []intent.ServicePort
+	Ports []intent.ServicePort // if empty, all ports
 }
 
 // A Peer is either a CIDR, or the pods with some labels in a namespace. The zero peer is every
@@ -77,7 +77,7 @@ func planNetworkPolicy(p *service, out *report) *NetworkPolicy {
 		rules = append(rules, NetworkRule{Peers: []Peer{{}}, Ports: ports})
 		origins = append(origins, others...)
 	}
-	return &NetworkPolicy{append(rules, openPortRules(p)...), origins}
+	return &NetworkPolicy{slices.Concat(rules, peerRules(p), openPortRules(p)), origins}
 }
 
 // unprotectedPorts finds the services that select the same pods and have no

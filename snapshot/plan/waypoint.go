@@ -230,7 +230,7 @@ func accessBehindWaypoint(p *service, access Access, out *report) Access {
 			for j := range policy.Rules {
 				policy.Rules[j].Callers.Except = waypoints // the client may be their whole namespace
 			}
-		case !isAmbient && (checksTokens || policy.Kind == ClientPolicy && deniesByL7Condition(p)):
+		case !isAmbient && (checksTokens || slices.Contains([]PolicyKind{ClientPolicy, PeerPolicy}, policy.Kind) && deniesByL7Condition(p)):
 			policy.Ztunnel = ZtunnelAllowsNobody
 		}
 	}

@@ -60,6 +60,9 @@ type verdictKey struct {
 // verdictAt returns the permissions of a caller at a port of the service on a cluster.
 func (c *serviceCalls) verdictAt(r *plan.CallerRoutes, cluster intent.Path, port intent.ServicePort, id identity, from plan.Caller) verdict {
 	if !r.Service.HasSidecar() {
+		if r.IsNetworkPeer(from) {
+			return verdict{Access: response.Access{Allow: []response.Permission{{}}}}
+		}
 		for _, client := range append(r.NetworkClientsSelecting(from), from.Client) {
 			if slices.ContainsFunc(r.NetworkPorts(client), func(p intent.ServicePort) bool { return p.Port == port.Port }) {
 				return verdict{Access: response.Access{Allow: []response.Permission{{}}}}

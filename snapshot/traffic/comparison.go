@@ -61,7 +61,7 @@ func newComparison(f *fleet, changes []state.Change, known []response.ClusterGro
 
 func (c *comparison) addTo(ctx context.Context, p *response.Preview) error {
 	calls, err := c.callChanges(ctx)
-	p.Traffic, p.Drains, p.Notes = calls, c.drains(), c.notes()
+	p.Traffic, p.Drains, p.Notes = calls, c.drains(), append(c.notes(), c.accessNotes()...)
 	p.ClusterGroups = append(p.ClusterGroups, c.groups.usedIn([]any{p.Traffic, p.Drains, p.Notes})...)
 	return err
 }

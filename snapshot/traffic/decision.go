@@ -11,6 +11,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/snapshot/internal/naming"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -200,6 +201,8 @@ func (a *arrival) explainDecision(d *decision, q request) response.Outcome {
 		return allowed(response.CauseSharedIdentity, by, "%s allows %s%s", name, q, sharing)
 	case clientAbove(by) != "":
 		return allowed(response.CauseClient, by, "%s allows %s", name, q)
+	case by != "" && d.allow.policy.Name == naming.Object(by, naming.Peers):
+		return a.explainPeer(by)
 	case a.service == nil:
 		return allowed(response.CauseOpen, "", "no policy limits the callers of the pods")
 	case !a.service.ServiceSpec().IsAudited():
@@ -208,6 +211,14 @@ func (a *arrival) explainDecision(d *decision, q request) response.Outcome {
 	audit := a.decide(a.eval, enforceDryRuns(ofType(a.policies, resource.AuthorizationPolicy)), q).verdict
 	effect := map[response.Verdict]string{response.VerdictAllowed: "would allow", response.VerdictRefused: "would refuse", response.VerdictUnknown: "might refuse"}[audit]
 	return allowed(response.CauseAudit, a.service.Path, "%s only audits its callers: with authorization clients it %s %s", a.name(a.service.Path), effect, q)
+}
+
+// explainPeer explains a call that a service allows because it seems to come from one of its own pods.
+func (a *arrival) explainPeer(service intent.Path) response.Outcome {
+	if a.app.group == service.Group() && a.app.name == a.server.state.Get(service).ServiceSpec().App {
+		return allowed(response.CausePeer, service, "the pods of %s may call each other", a.name(service))
+	}
+	return allowed(response.CauseSharedIdentity, service, "the pods of %s may call each other, and policies can't tell %s from them", a.name(service), &a.app)
 }
 
 // explainDoubt says on what a decision depends.
@@ -322,6 +333,8 @@ func (a *arrival) passNetworkPolicy() response.Outcome {
 		return allowed(response.CauseOpen, by, "%s does not limit these callers", a.name(by))
 	case a.client != nil && isOpenTo(a.client.Path):
 		return allowed(response.CauseClient, a.client.Path, "the NetworkPolicy admits %s", a.name(a.client.Path))
+	case r.IsNetworkPeer(plan.Caller{Namespace: a.app.namespace, Labels: a.app.labels()}):
+		return a.explainPeer(by)
 	}
 	selecting := r.NetworkClientsSelecting(plan.Caller{Namespace: a.app.namespace, Labels: a.app.labels()})
 	var clients []*intent.Object

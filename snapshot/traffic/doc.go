@@ -16,7 +16,7 @@
 //	enforcement.go         callers without a route whose identity is admitted
 //	unevaluated.go         raw objects that route calls or extend proxies
 //	comparison.go          finds the units and clusters that a write concerns; change.go has its
-//	                       effect on calls, drain.go on open connections, and note.go the rest
+//	                       effect on calls, drain.go on open connections, and note.go and accessnote.go the rest
 //	loss.go                the protection that a write takes from pods; policydiff.go finds the pods,
 //	                       and protection.go compares their policies
 //	explanation.go         explains one call, and callers.go all calls of a service; subject.go reads the question,

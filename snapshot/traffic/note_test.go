@@ -27,9 +27,9 @@ func TestNotes(t *testing.T) {
 		{service(intent.AuthorizeOpen, 9090), []string{"on edge/c0 is open to every caller"}},
 		{fleettest.PutOp(t, path+"/clients/c", fleettest.ClientSpec()), []string{"accept any workload of the mesh as"}},
 		{service(intent.AuthorizeClients, 9090), []string{"closed to every caller that no intent admits"}},
-		{fleettest.PutOp(t, path.Group(), named), nil},
+		{fleettest.PutOp(t, path.Group(), named), []string{"can now call each other"}},
 		{service(intent.AuthorizeClients), []string{"is no longer open to every caller"}},
-		{fleettest.PutOp(t, path.Group(), fleettest.GroupSpec("shop", 0, 1)), []string{"accept any workload of the mesh as"}},
+		{fleettest.PutOp(t, path.Group(), fleettest.GroupSpec("shop", 0, 1)), []string{"accept any workload of the mesh as", "can no longer call each other"}},
 	} {
 		old, next, changes := m.MustChange(t, step.op)
 		got := effectsOf(t, old, next, changes).Notes

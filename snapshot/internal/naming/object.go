@@ -27,6 +27,7 @@ const (
 	Waypoint Role = "waypoint"
 	Egress   Role = "egress"   // for the egress gateway
 	External Role = "external" // for clients outside the mesh
+	Peers    Role = "peers"    // for calls between the pods of a service
 )
 
 // Object returns the name of an object of an intent: project, group, intent and

@@ -1,0 +1,88 @@
+package state
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent"
+)
+
+// An App identifies an app of a group.
+type App struct {
+	Group intent.Path
+	Name  string
+}
+
+// An AppAccount says that an app runs under a service account.
+type AppAccount struct {
+	App       App
+	Namespace string
+	Name      string // empty if the account is unknown
+}
+
+// indexPrefix contains the project, so that one tenant can't change the policies of another.
+func (a AppAccount) indexPrefix() string {
+	return a.App.Group.Project().Name() + ":" + a.Namespace + ":" + a.Name + "/"
+}
+
+// ServerAccount returns the service account of a service's pods.
+func (s *State) ServerAccount(service *intent.Object) AppAccount {
+	app := App{service.Path.Group(), service.ServiceSpec().App}
+	group := s.Get(app.Group).GroupSpec()
+	return AppAccount{app, group.Namespace, group.ServiceAccounts[app.Name]}
+}
+
+// ClientAccounts returns the service account of a client in each of its namespaces, or nil if the account is unknown.
+func (s *State) ClientAccounts(client *intent.Object) (accounts []AppAccount) {
+	app, name := App{intent.ClientGroup(client), client.ClientSpec().App}, client.ClientSpec().ServiceAccount
+	if group := s.Get(app.Group); name == "" && group != nil {
+		name = group.GroupSpec().ServiceAccounts[app.Name]
+	}
+	if name == "" {
+		return nil
+	}
+	for _, namespace := range s.ClientNamespaces(client) {
+		accounts = append(accounts, AppAccount{app, namespace, name})
+	}
+	return accounts
+}
+
+// DeclaredAccounts returns the service accounts that a group or a client declares for apps of its own project, in no order.
+func (s *State) DeclaredAccounts(o *intent.Object) (accounts []AppAccount) {
+	switch spec := o.Spec.(type) {
+	case *intent.GroupSpec:
+		for app, name := range spec.ServiceAccounts {
+			accounts = append(accounts, AppAccount{App{o.Path, app}, spec.Namespace, name})
+		}
+	case *intent.ClientSpec:
+		if spec.ServiceAccount != "" && intent.ClientGroup(o).Project() == o.Path.Project() {
+			return s.ClientAccounts(o)
+		}
+	}
+	return accounts
+}
+
+// AppsSharing returns the other apps of the project that run under an app's service account, ordered by name. An app
+// with the same name in another group, such as another version, counts as the same app.
+//
+//go:noinline
+func (s *State) AppsSharing(account AppAccount) (apps []App) {
+	s.reads.add(prefixKey(ByAccount, account.indexPrefix()))
+	prefix := string(ByAccount) + "\x00" + account.indexPrefix()
+	open(s.index).Ascend(prefix, func(key string, declaredBy intent.Path) bool {
+		rest, isMatch := strings.CutPrefix(key, prefix)
+		name, _, _ := strings.Cut(rest, "\x00")
+		if !isMatch || name == account.App.Name {
+			return isMatch
+		}
+		app := App{declaredBy, name}
+		if declaredBy.Kind() == intent.KindClient {
+			app.Group = intent.ClientGroup(s.Get(declaredBy))
+		}
+		apps = append(apps, app)
+		return true
+	})
+	slices.SortFunc(apps, func(a, b App) int { return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Group, b.Group)) })
+	return slices.Compact(apps)
+}

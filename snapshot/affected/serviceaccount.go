@@ -1,0 +1,63 @@
+package affected
+
+import (
+	"reflect"
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// addAppsSharingAccounts adds the units of the apps whose service account another app starts or stops sharing.
+// That changes whether their pods may call each other, and which apps can call in their name.
+func (f *finder) addAppsSharingAccounts(old, next *state.State, changes []state.Change) {
+	apps := map[state.App]bool{}
+	compare := func(st *state.State, ours, theirs map[state.AppAccount]intent.ClusterSelector) {
+		for account, placement := range ours {
+			if other, exists := theirs[account]; exists && reflect.DeepEqual(placement, other) {
+				continue
+			}
+			for _, app := range st.AppsSharing(account) {
+				apps[app] = true
+			}
+		}
+	}
+	for _, c := range changes {
+		if kind := c.Path.Kind(); kind == intent.KindGroup || kind == intent.KindClient {
+			was, is := placementsByAccount(old, c.Path), placementsByAccount(next, c.Path)
+			compare(old, was, is)
+			compare(next, is, was)
+		}
+	}
+
+	byGroup := map[intent.Path]map[string][]intent.Path{}
+	for app := range apps {
+		if byGroup[app.Group] == nil {
+			byGroup[app.Group] = unitsByApp(next, app.Group)
+		}
+		f.add(byGroup[app.Group][app.Name]...)
+	}
+}
+
+// placementsByAccount returns the service accounts that depend on a group or a client, with the placements of their apps.
+func placementsByAccount(st *state.State, p intent.Path) map[state.AppAccount]intent.ClusterSelector {
+	o := st.Get(p)
+	if o == nil {
+		return nil
+	}
+	objects := []*intent.Object{o}
+	if o.Kind() == intent.KindGroup { // its clients inherit its namespace
+		objects = slices.AppendSeq(objects, st.List(intent.KindClient, p))
+		for client := range st.CrossGroupClients(p) {
+			objects = append(objects, st.Get(client))
+		}
+	}
+
+	placements := map[state.AppAccount]intent.ClusterSelector{}
+	for _, o := range objects {
+		for _, account := range st.DeclaredAccounts(o) {
+			placements[account] = st.Placement(account.App.Group, account.App.Name)
+		}
+	}
+	return placements
+}

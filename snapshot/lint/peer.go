@@ -1,0 +1,26 @@
+package lint
+
+import (
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/plan"
+)
+
+// peerWarnings warns of a service whose pods may not call each other, although no intent asks for that.
+func peerWarnings(st *state.State, service *intent.Object) []plan.Problem {
+	obstacle := plan.PeerAccessOf(st, service).Obstacle
+	if obstacle == "" || !intent.RestrictsCallers(service) {
+		return nil
+	}
+
+	spec, fix := service.ServiceSpec(), "give the app its own service account"
+	switch {
+	case !spec.HasSidecar():
+		fix = "set peers: allow"
+	case st.ServerAccount(service).Name != "":
+		fix += ", or set peers: allow to admit every pod with this account"
+	case spec.Peers == intent.PeersAllow:
+		obstacle += ", and peers: allow requires it"
+	}
+	return []plan.Problem{plan.NewProblem(service.Path, "its pods can't call each other, because %s. If they need to, %s. Otherwise set peers: deny", obstacle, fix)}
+}

@@ -1,0 +1,46 @@
+package lint
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/snapshot/diff"
+)
+
+// expectWarnings applies operations, and compares the warnings of the write.
+func expectWarnings(t *testing.T, m *fleettest.MemoryStore, ops []intent.Op, want ...string) {
+	t.Helper()
+	w, err := collectWarnings(t.Context(), diff.New(m.MustChange(t, ops...)), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var got []string
+	for problem := range w.clusters {
+		got = append(got, problem.Message)
+	}
+	slices.Sort(got)
+	if !slices.Equal(got, want) {
+		t.Errorf("the warnings are %q, want %q", got, want)
+	}
+}
+
+func TestPeerWarningAppearsOnce(t *testing.T) {
+	m, path := fleettest.Clusters(t, 1), fleettest.ServicePath(0, 0)
+	group := fleettest.GroupSpec("shop", 0, 0)
+	group.ServiceAccounts = map[string]string{"server": "default"}
+	m.MustApply(t, fleettest.GroupOps(t, 0, group)...)
+	service := func(authorization, peers string, port int) []intent.Op {
+		spec := fleettest.ServiceSpec(0)
+		spec.Authorization, spec.Peers, spec.Port = authorization, peers, port
+		return []intent.Op{fleettest.PutOp(t, path, spec), fleettest.PutOp(t, path+"/clients/c", fleettest.ClientSpec())}
+	}
+
+	expectWarnings(t, m, service(intent.AuthorizeAudit, "", 80))
+	expectWarnings(t, m, service(intent.AuthorizeClients, "", 80), "its pods can't call each other, because other apps may also run under the service account default. "+
+		"If they need to, give the app its own service account, or set peers: allow to admit every pod with this account. Otherwise set peers: deny")
+	expectWarnings(t, m, service(intent.AuthorizeClients, "", 81))
+	expectWarnings(t, m, service(intent.AuthorizeClients, intent.PeersAllow, 81))
+	expectWarnings(t, m, service(intent.AuthorizeClients, intent.PeersDeny, 81))
+}

@@ -1,0 +1,90 @@
+package plan
+
+import (
+	"maps"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// PeerAccess says whether the pods of a service may call each other while the service restricts its callers.
+type PeerAccess struct {
+	IsAllowed bool
+	Obstacle  string // why they may not, unless the intents ask for that
+}
+
+// PeerAccessOf evaluates the peers field of a service. Sidecars recognize peers by their service account, so the
+// default allows them only if that admits no other app.
+func PeerAccessOf(st *state.State, svc *intent.Object) PeerAccess {
+	spec, account := svc.ServiceSpec(), st.ServerAccount(svc)
+	isRecognizable := account.Name != "" || !spec.HasSidecar() // a NetworkPolicy selects labels
+	switch {
+	case spec.Peers == intent.PeersAllow && isRecognizable:
+		return PeerAccess{IsAllowed: true}
+	case spec.Peers != intent.PeersAllow && limitsPeers(st, svc):
+		return PeerAccess{}
+	case account.Name == "":
+		return PeerAccess{Obstacle: "the service account of app " + spec.App + " is unknown"}
+	case account.Name == "default" || isAccountShared(st, svc, account):
+		return PeerAccess{Obstacle: "other apps may also run under the service account " + account.Name}
+	}
+	return PeerAccess{IsAllowed: true}
+}
+
+// limitsPeers reports whether any service of the same pods denies peers, or has its own app as a client. The default
+// covers all ports of the pods, so it would bypass that limit.
+func limitsPeers(st *state.State, svc *intent.Object) bool {
+	for _, other := range st.ServicesOfPods(st.PodsOf(svc)) {
+		if other.ServiceSpec().Peers == intent.PeersDeny {
+			return true
+		}
+		for client := range st.List(intent.KindClient, other.Path) {
+			if isOwnApp(other, client) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// isOwnApp reports whether a client is the app that runs a service.
+func isOwnApp(svc, client *intent.Object) bool {
+	return client.ClientSpec().App == svc.ServiceSpec().App && intent.ClientGroup(client) == svc.Path.Group()
+}
+
+// isAccountShared reports whether another app of the project, or a client from any project, uses a service's account.
+func isAccountShared(st *state.State, svc *intent.Object, account state.AppAccount) bool {
+	for client := range st.List(intent.KindClient, svc.Path) {
+		for _, theirs := range st.ClientAccounts(client) {
+			if theirs.Namespace == account.Namespace && theirs.Name == account.Name {
+				return true
+			}
+		}
+	}
+	return len(st.AppsSharing(account)) > 0
+}
+
+// peerPolicies let the pods of a service call each other, on all ports except those of other services.
+func peerPolicies(p *service) []Policy {
+	if !PeerAccessOf(p.state, p.intent).IsAllowed {
+		return nil
+	}
+	peers := Callers{Identities: []Identity{{p.ownTrustDomain(), p.Namespace, p.state.ServerAccount(p.intent).Name}}}
+	scopes := []Scope{{Operations: operations(nil, nil, nil, p.Pods.ForeignPorts)}}
+	return []Policy{{Kind: PeerPolicy, Owner: p.intent.Path, Action: intent.Allow, Rules: []AccessRule{{peers, scopes}}}}
+}
+
+// peerRules let pods without a sidecar connect to each other, on all ports.
+func peerRules(p *service) []NetworkRule {
+	if !PeerAccessOf(p.state, p.intent).IsAllowed {
+		return nil
+	}
+	return []NetworkRule{{Peers: []Peer{{Namespace: p.Namespace, Labels: p.Pods.Labels}}}}
+}
+
+// IsNetworkPeer reports whether the NetworkPolicy of a service without a sidecar admits a caller as one of its own pods.
+func (r *CallerRoutes) IsNetworkPeer(caller Caller) bool {
+	p := r.plan
+	isOwnPod := p.IsLocal && caller.Namespace == p.Namespace && maps.Equal(caller.Labels, p.Pods.Labels)
+	return isOwnPod && PeerAccessOf(p.state, p.intent).IsAllowed
+}

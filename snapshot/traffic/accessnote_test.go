@@ -1,0 +1,124 @@
+package traffic
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// accountsOp returns a group whose apps run on the first cluster, under some service accounts.
+func accountsOp(t *testing.T, group intent.Path, namespace string, accounts map[string]string) intent.Op {
+	spec := &intent.GroupSpec{Namespace: namespace, ServiceAccounts: accounts}
+	for _, app := range sortedKeys(accounts) {
+		spec.Placements = append(spec.Placements, intent.Placement{App: app, Clusters: fleettest.ClusterRefs(0)})
+	}
+	return fleettest.PutOp(t, group, spec)
+}
+
+// serviceOp returns the first service of the first group, after an edit.
+func serviceOp(t *testing.T, edit func(*intent.ServiceSpec)) intent.Op {
+	spec := fleettest.ServiceSpec(0)
+	spec.TargetPort = spec.Port
+	edit(spec)
+	return fleettest.PutOp(t, fleettest.ServicePath(0, 0), spec)
+}
+
+// storeWithAccounts returns a service without clients. The apps server and client have their own accounts.
+func storeWithAccounts(t *testing.T) *fleettest.MemoryStore {
+	m := fleettest.Clusters(t, 2)
+	m.MustApply(t, fleettest.GroupOps(t, 0, fleettest.GroupSpec("shop", 0, 0))...)
+	m.MustApply(t, accountsOp(t, fleettest.GroupPath(0), "shop", map[string]string{"server": "db", "client": "client"}), serviceOp(t, func(*intent.ServiceSpec) {}))
+	return m
+}
+
+// expectAccessNotes applies operations, and compares the notes about implicit access in their plan.
+func expectAccessNotes(t *testing.T, m *fleettest.MemoryStore, want []string, ops ...intent.Op) {
+	t.Helper()
+	old, next, changes := m.MustChange(t, ops...)
+	if diff := cmp.Diff(want, newComparison(newFleet(nil, old, next), changes, nil).accessNotes()); diff != "" {
+		t.Errorf("notes (-want +got):\n%s", diff)
+	}
+}
+
+// explainGet returns the outcome of an app's GET request to the first service.
+func explainGet(t *testing.T, st *state.State, app, path string) response.Outcome {
+	t.Helper()
+	q := Question{Client: app, Service: fleettest.ServicePath(0, 0), Cluster: fleettest.ClusterPath(0), Method: "GET", Path: path}
+	e, err := Explain(t.Context(), callQueryOf(st, nil), q)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return e.Outcome
+}
+
+func TestPeers(t *testing.T) {
+	const denied = "the pods of svc0.shop.mesh.internal can no longer call each other as peers"
+	shared := []string{denied + ", because other apps may also run under the service account db"}
+	own, other, second := fleettest.GroupPath(0), fleettest.GroupPath(1), fleettest.ServicePath(0, 1)
+	const foreign = "/v2/projects/q/composite-apps/ca/v1/deployment-intent-groups/g"
+	job := map[string]string{"job": "db"}
+	asDefault := accountsOp(t, own, "shop", map[string]string{"server": "default"})
+	allow := serviceOp(t, func(s *intent.ServiceSpec) { s.Peers = intent.PeersAllow })
+	samePods := fleettest.ServiceSpec(0)
+	samePods.ServiceName, samePods.Port, samePods.Peers = "admin", 9090, intent.PeersDeny
+	open := fleettest.ServiceSpec(1)
+	open.Authorization = intent.AuthorizeOpen
+
+	for name, test := range map[string]struct {
+		ops   []intent.Op
+		cause response.Cause
+		notes []string
+	}{
+		"same account in another namespace": {[]intent.Op{accountsOp(t, other, "bank", job)}, response.CausePeer, nil},
+		"same account in another project":   {[]intent.Op{accountsOp(t, foreign, "shop", job)}, response.CausePeer, nil},
+		"another version of the app":        {[]intent.Op{accountsOp(t, other, "shop", map[string]string{"server": "db"})}, response.CausePeer, nil},
+		"no sidecar":                        {[]intent.Op{serviceOp(t, func(s *intent.ServiceSpec) { s.ServiceMesh = "none" })}, response.CausePeer, nil},
+		"allowed with the default account":  {[]intent.Op{asDefault, allow}, response.CausePeer, nil},
+		"denied":                            {[]intent.Op{serviceOp(t, func(s *intent.ServiceSpec) { s.Peers = intent.PeersDeny })}, response.CauseNotAClient, []string{denied}},
+		"denied by another service":         {[]intent.Op{fleettest.PutOp(t, second, samePods)}, response.CauseNotAClient, []string{denied}},
+		"shared with another group":         {[]intent.Op{accountsOp(t, other, "shop", job)}, response.CauseNotAClient, shared},
+		"shared with a client of another service": {
+			[]intent.Op{fleettest.PutOp(t, second, open), fleettest.PutOp(t, second+"/clients/job", &intent.ClientSpec{App: "job", AppLabel: "app=job", ServiceAccount: "db"})},
+			response.CauseNotAClient, shared,
+		},
+		"default account": {
+			[]intent.Op{asDefault},
+			response.CauseNotAClient, []string{denied + ", because other apps may also run under the service account default"},
+		},
+		"allowed with an unknown account": {
+			[]intent.Op{fleettest.PutOp(t, own, fleettest.GroupSpec("shop", 0, 0)), allow},
+			response.CauseNotAClient, []string{denied + ", because the service account of app server is unknown"},
+		},
+		"its own client": {
+			[]intent.Op{fleettest.PutOp(t, fleettest.ServicePath(0, 0)+"/clients/server", &intent.ClientSpec{App: "server", AppLabel: "app=server0", Access: intent.AccessListed})},
+			response.CauseNoAccessPoint, []string{denied},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := storeWithAccounts(t)
+			expectAccessNotes(t, m, test.notes, test.ops...)
+			if got := explainGet(t, m.State(), "server", "/"); got.Cause != test.cause {
+				t.Errorf("a peer gets %+v, want the cause %s", got, test.cause)
+			}
+			if got := explainGet(t, m.State(), response.AnyClient, "/"); got.Verdict != response.VerdictRefused {
+				t.Errorf("another app gets %+v", got)
+			}
+		})
+	}
+}
+
+func TestAuditAllowsPeers(t *testing.T) {
+	m := storeWithAccounts(t)
+	m.MustApply(t, serviceOp(t, func(s *intent.ServiceSpec) { s.Authorization = intent.AuthorizeAudit }))
+	for app, want := range map[string]string{"server": "would allow GET /", "client": "would refuse GET /"} {
+		if got := explainGet(t, m.State(), app, "/").Message; !strings.HasSuffix(got, want) {
+			t.Errorf("%s gets %q, want %q", app, got, want)
+		}
+	}
+}
