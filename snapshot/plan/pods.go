@@ -84,9 +84,15 @@ func (p *service) hasAccessPoint(is func(*intent.AccessPointSpec) bool) bool {
 // restrictToOwnPorts takes the ports of other service intents out of the scopes of a client. ALLOW
 // applies to the service's own ports, and to ports that the access point names and
 // no other service intent has. DENY applies to all ports except those of other service intents.
-// Without other service intents on the same pods, the scopes stay as they are.
+//
+// Without other service intents on the same pods, ALLOW covers all ports if the service's own are unknown, or if the
+// client is the service's app, whose pods often replicate over unlisted ports.
 func restrictToOwnPorts(p *service, action intent.Action, c *Client, scopes []Scope, out *report) []Scope {
-	if len(p.overlapping) == 0 || action == intent.Deny && len(p.Pods.ForeignPorts) == 0 {
+	if action == intent.Deny && len(p.Pods.ForeignPorts) == 0 {
+		return scopes
+	}
+	needsAllPorts := !HasKnownPodPorts(p.spec) || isOwnApp(p.intent, p.state.Get(c.Path))
+	if needsAllPorts && len(p.overlapping) == 0 {
 		return scopes
 	}
 	var kept []Scope

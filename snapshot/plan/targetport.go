@@ -15,6 +15,12 @@ import (
 // hasNoTargetPort reports whether it is unknown to which port of the pods a port leads.
 func hasNoTargetPort(port intent.ServicePort) bool { return port.TargetPort == 0 }
 
+// HasKnownPodPorts reports whether it is certain to which ports of its pods a service leads. Callers of a headless
+// service connect to the pods directly.
+func HasKnownPodPorts(spec *intent.ServiceSpec) bool {
+	return spec.Headless || !slices.ContainsFunc(spec.AllPorts(), hasNoTargetPort)
+}
+
 // splitPorts separates the ports of a service that lead to some ports of its pods from the others.
 func splitPorts(ports []intent.ServicePort, podPorts []string) (matching, others []intent.ServicePort) {
 	for _, port := range ports {

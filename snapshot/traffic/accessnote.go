@@ -17,6 +17,7 @@ func (c *comparison) accessNotes() (out []string) {
 			continue
 		}
 		out = append(out, c.peerNotes(was, is)...)
+		out = append(out, c.clientPortNotes(was, is)...)
 	}
 	return slices.Compact(out)
 }
@@ -48,4 +49,42 @@ func (c *comparison) peerNotes(was, is *intent.Object) []string {
 		return []string{subject + " can no longer call each other as peers, because " + access.Obstacle}
 	}
 	return []string{subject + " can no longer call each other as peers"}
+}
+
+// clientPortNotes says that the clients of a service start or stop being admitted to its unlisted ports.
+func (c *comparison) clientPortNotes(was, is *intent.Object) []string {
+	wasOpen, isOpen := was != nil && admitsToAllPorts(c.before.state, was), admitsToAllPorts(c.after.state, is)
+	subject := "the clients of " + c.after.state.Host(is)
+	switch {
+	case isOpen && !wasOpen:
+		return []string{subject + " can call all ports of its pods: to limit them to the listed ports, give each port its targetPort"}
+	case wasOpen && plan.HasKnownPodPorts(is.ServiceSpec()):
+		return []string{subject + " can no longer call the unlisted ports of its pods"}
+	}
+	return nil
+}
+
+// admitsToAllPorts reports whether a client can call every port of a service's pods, because a targetPort is missing.
+func admitsToAllPorts(st *state.State, service *intent.Object) bool {
+	if spec := service.ServiceSpec(); !spec.HasSidecar() || plan.HasKnownPodPorts(spec) {
+		return false
+	}
+	clusters := st.ServerClusters(service)
+	for other := range st.ServicesWithSamePods(service) { // services that share pods are limited to their own ports
+		clusters = withoutClusters(clusters, st.ServerClusters(other))
+	}
+	if len(clusters) == 0 {
+		return false
+	}
+
+	hasNoPorts := func(ap plan.AccessPoint) bool { return len(ap.Spec.Ports) == 0 }
+	for o := range st.List(intent.KindClient, service.Path) {
+		client := plan.NewClient(st, o)
+		allow, _ := client.SplitByAction()
+		isUnlimited := !st.RestrictsClient(o) || slices.ContainsFunc(allow, hasNoPorts)
+		if isUnlimited && !plan.IsIngressClient(st, o) {
+			return true
+		}
+	}
+	return false
 }

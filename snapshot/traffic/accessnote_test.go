@@ -1,6 +1,7 @@
 package traffic
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -121,4 +122,43 @@ func TestAuditAllowsPeers(t *testing.T) {
 			t.Errorf("%s gets %q, want %q", app, got, want)
 		}
 	}
+}
+
+// verdictAtPods evaluates the policies of the first service for a caller at any port of its pods.
+func verdictAtPods(st *state.State, id identity, port int) verdict {
+	s, cluster := newGraphBuilder(st, newFleet(nil, st)), fleettest.ClusterPath(0)
+	e := evaluation{id: id, cluster: clusterSpec(st, cluster), port: port, isHTTP: true}
+	return e.decide(s.policiesOf(s.podsOf(st.Get(fleettest.ServicePath(0, 0)), cluster)))
+}
+
+func TestClientsGetListedPorts(t *testing.T) {
+	m, path := storeWithAccounts(t), fleettest.ServicePath(0, 0)
+	expectPorts := func(account string, want ...int) {
+		t.Helper()
+		got := slices.DeleteFunc([]int{8080, 9090}, func(port int) bool {
+			return len(verdictAtPods(m.State(), identity{"cluster.local", "shop", account}, port).Allow) == 0
+		})
+		if !slices.Equal(got, want) {
+			t.Errorf("%s can call the ports %v, want %v", account, got, want)
+		}
+	}
+
+	expectAccessNotes(t, m, nil, fleettest.PutOp(t, path+"/clients/c", fleettest.ClientSpec()))
+	expectPorts("client", 8080)
+	expectPorts("db", 8080, 9090)
+
+	expectAccessNotes(t, m, []string{"the clients of svc0.shop.mesh.internal can call all ports of its pods: to limit them to the listed ports, give each port its targetPort"},
+		serviceOp(t, func(s *intent.ServiceSpec) { s.TargetPort = 0 }))
+	expectPorts("client", 8080, 9090)
+
+	expectAccessNotes(t, m, []string{"the clients of svc0.shop.mesh.internal can no longer call the unlisted ports of its pods"},
+		serviceOp(t, func(s *intent.ServiceSpec) { s.TargetPort, s.Headless = 0, true }))
+	expectPorts("client", 8080)
+
+	unlisted := fleettest.AccessPointSpec("GET")
+	unlisted.Ports = []int{9090}
+	m.MustApply(t, fleettest.PutOp(t, path+"/clients/c/access-points/ap", unlisted),
+		fleettest.PutOp(t, path+"/clients/server", &intent.ClientSpec{App: "server", AppLabel: "app=server0"}))
+	expectPorts("client", 9090)
+	expectPorts("db", 8080, 9090)
 }

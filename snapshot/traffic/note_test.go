@@ -26,7 +26,7 @@ func TestNotes(t *testing.T) {
 		{service(intent.AuthorizeOpen), []string{"on edge/c0 are closed to callers without a sidecar"}},
 		{service(intent.AuthorizeOpen, 9090), []string{"on edge/c0 is open to every caller"}},
 		{fleettest.PutOp(t, path+"/clients/c", fleettest.ClientSpec()), []string{"accept any workload of the mesh as"}},
-		{service(intent.AuthorizeClients, 9090), []string{"closed to every caller that no intent admits"}},
+		{service(intent.AuthorizeClients, 9090), []string{"closed to every caller that no intent admits", "can call all ports of its pods"}},
 		{fleettest.PutOp(t, path.Group(), named), []string{"can now call each other"}},
 		{service(intent.AuthorizeClients), []string{"is no longer open to every caller"}},
 		{fleettest.PutOp(t, path.Group(), fleettest.GroupSpec("shop", 0, 1)), []string{"accept any workload of the mesh as", "can no longer call each other"}},

@@ -26,6 +26,7 @@ func TestPeers(t *testing.T) {
 		const call = "GET http://first.etcd.${NS}.svc.cluster.local"
 		expectCases(t, []callCase{
 			{frontend, call + ":2379", 200},
+			{frontend, call + ":2380", mesh.NoAnswer},
 			{second, call + ":2379", peers},
 			{second, call + ":2380", peers},
 		})
