@@ -1,6 +1,9 @@
 package lint
 
 import (
+	"slices"
+	"strings"
+
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
@@ -47,6 +50,23 @@ func clientLabelWarnings(st *state.State, service *intent.Object) (out []plan.Pr
 				out = append(out, plan.NewProblem(rule.Path, "it does not apply to client %s, whose pod labels are unknown: set apps.%s.labels in the client's group", name, client.ClientSpec().App))
 			}
 		}
+	}
+	return out
+}
+
+// sharedAccountWarnings warns of clients whose service account other apps use too. It omits the clients from other
+// projects, whose apps the reader may not know.
+func sharedAccountWarnings(st *state.State, service *intent.Object) (out []plan.Problem) {
+	for _, shared := range plan.SharedAccounts(st, service) {
+		if shared.AdmittedBy == service.Path || shared.App.Group.Project() != service.Path.Project() {
+			continue
+		}
+		var names []string
+		for _, app := range shared.Others {
+			names = append(names, app.Name)
+		}
+		out = append(out, plan.NewProblem(shared.AdmittedBy, "proxies can't tell it from other apps with the service account %s/%s (%s), so these may make the same calls: give app %s its own service account",
+			shared.Namespace, shared.Name, strings.Join(slices.Compact(names), ", "), shared.App.Name))
 	}
 	return out
 }

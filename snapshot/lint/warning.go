@@ -24,6 +24,7 @@ var warners = map[intent.Kind][]func(st *state.State, unit *intent.Object) []pla
 		clientPlacementWarnings,
 		clientIdentityWarnings,
 		clientLabelWarnings,
+		sharedAccountWarnings,
 		longListWarnings,
 		missingClientWarnings,
 		accessPointWarnings,

@@ -1,6 +1,8 @@
 package traffic
 
 import (
+	"fmt"
+	"reflect"
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -18,6 +20,7 @@ func (c *comparison) accessNotes() (out []string) {
 		}
 		out = append(out, c.peerNotes(was, is)...)
 		out = append(out, c.clientPortNotes(was, is)...)
+		out = append(out, c.sharedAccountNotes(was, is)...)
 	}
 	return slices.Compact(out)
 }
@@ -87,4 +90,37 @@ func admitsToAllPorts(st *state.State, service *intent.Object) bool {
 		}
 	}
 	return false
+}
+
+// sharedAccountNotes names the apps whose access to a service begins or changes because they share a service account.
+func (c *comparison) sharedAccountNotes(was, is *intent.Object) (out []string) {
+	old, next := c.before.state, c.after.state
+	known := map[intent.Path][]state.App{}
+	if was != nil {
+		for _, shared := range plan.SharedAccounts(old, was) {
+			if shared.AdmittedBy == is.Path || c.isSameClient(shared.AdmittedBy) {
+				known[shared.AdmittedBy] = append(known[shared.AdmittedBy], shared.Others...)
+			}
+		}
+	}
+
+	for _, shared := range plan.SharedAccounts(next, is) {
+		var names []string
+		for _, app := range shared.Others {
+			if !slices.Contains(known[shared.AdmittedBy], app) && c.after.canSee("", app.Group) {
+				names = append(names, app.Group.Name()+"/"+app.Name)
+			}
+		}
+		if len(names) > 0 {
+			out = append(out, fmt.Sprintf("%s can call %s with the permissions of app %s, through the shared service account %s/%s",
+				joinWith(names, " and "), next.Host(is), shared.App.Name, shared.Namespace, shared.Name))
+		}
+	}
+	return out
+}
+
+// isSameClient reports whether the changes leave an existing client and its access points as they are.
+func (c *comparison) isSameClient(p intent.Path) bool {
+	old, next := c.before.state, c.after.state
+	return next.Get(p) != nil && reflect.DeepEqual(plan.NewClient(old, old.Get(p)), plan.NewClient(next, next.Get(p)))
 }

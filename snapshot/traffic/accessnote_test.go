@@ -162,3 +162,22 @@ func TestClientsGetListedPorts(t *testing.T) {
 	expectPorts("client", 9090)
 	expectPorts("db", 8080, 9090)
 }
+
+func TestSharedAccountNotes(t *testing.T) {
+	m, client := storeWithAccounts(t), fleettest.ServicePath(0, 0)+"/clients/c"
+	note := func(apps string) []string {
+		return []string{apps + " can call svc0.shop.mesh.internal with the permissions of app client, through the shared service account shop/client"}
+	}
+	expectAccessNotes(t, m, nil, accountsOp(t, fleettest.GroupPath(0), "shop", map[string]string{"server": "db", "client": "client", "carts": "client"}))
+	expectAccessNotes(t, m, note("g0/carts"), fleettest.PutOp(t, client, fleettest.ClientSpec()))
+	expectAccessNotes(t, m, nil, serviceOp(t, func(s *intent.ServiceSpec) { s.Port = 80 }))
+
+	// An app gains access only when it is placed in the client's trust domain.
+	accounts, apart := map[string]string{"job": "client"}, fleettest.ClusterSpec(1)
+	apart.TrustDomain = "apart.example"
+	elsewhere := &intent.GroupSpec{Namespace: "shop", ServiceAccounts: accounts, Placements: []intent.Placement{{App: "job", Clusters: fleettest.ClusterRefs(1)}}}
+	expectAccessNotes(t, m, nil, fleettest.PutOp(t, fleettest.ClusterPath(1), apart), fleettest.PutOp(t, fleettest.GroupPath(1), elsewhere))
+	expectAccessNotes(t, m, note("g1/job"), accountsOp(t, fleettest.GroupPath(1), "shop", accounts))
+
+	expectAccessNotes(t, m, note("g0/carts and g1/job"), fleettest.PutOp(t, client+"/access-points/ap", fleettest.AccessPointSpec("GET")))
+}

@@ -1,0 +1,64 @@
+package plan
+
+import (
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// A SharedAccount is a service account that a service admits, and that other apps use as well.
+type SharedAccount struct {
+	state.AppAccount
+	AdmittedBy intent.Path // a client, or the service itself for its peers
+	Others     []state.App // the placed apps that gain access
+}
+
+// SharedAccounts returns the accounts through which a service admits more apps than its intents name.
+func SharedAccounts(st *state.State, svc *intent.Object) (shared []SharedAccount) {
+	if !intent.RestrictsCallers(svc) || !svc.ServiceSpec().HasSidecar() {
+		return nil
+	}
+	hasFullAccess := map[state.App]bool{}
+	add := func(account state.AppAccount, admittedBy intent.Path) {
+		others := slices.DeleteFunc(st.AppsSharing(account), func(app state.App) bool {
+			return hasFullAccess[app] || !shareTrustDomain(st, account.App, app)
+		})
+		if len(others) > 0 {
+			shared = append(shared, SharedAccount{account, admittedBy, others})
+		}
+	}
+
+	if PeerAccessOf(st, svc).IsAllowed {
+		add(st.ServerAccount(svc), svc.Path)
+		hasFullAccess[st.ServerAccount(svc).App] = true
+	}
+	var clients []*intent.Object // that may make some calls
+	for client := range st.List(intent.KindClient, svc.Path) {
+		if !st.RestrictsClient(client) {
+			hasFullAccess[state.App{Group: intent.ClientGroup(client), Name: client.ClientSpec().App}] = true
+		} else if !st.HasAllowAccessPoint(client.Path) {
+			continue
+		}
+		clients = append(clients, client)
+	}
+	for _, client := range clients {
+		for _, account := range st.ClientAccounts(client) {
+			add(account, client.Path)
+		}
+	}
+	return shared
+}
+
+// shareTrustDomain reports whether two apps are placed in a common trust domain.
+func shareTrustDomain(st *state.State, a, b state.App) bool {
+	ours, theirs := st.ClustersOfApp(a.Group, a.Name), st.ClustersOfApp(b.Group, b.Name)
+	if state.HaveCommonCluster(ours, theirs) {
+		return true
+	}
+	domains := trustDomains(st, ours)
+	return slices.ContainsFunc(trustDomains(st, theirs), func(domain string) bool {
+		_, isCommon := slices.BinarySearch(domains, domain)
+		return isCommon
+	})
+}
