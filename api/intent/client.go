@@ -14,6 +14,7 @@ type ClientSpec struct {
 	ServiceName    string    `json:"serviceName,omitempty"`
 	Namespaces     []string  `json:"namespaces" max:"64"` // required, but may be empty
 	CIDRs          []string  `json:"cidrs"`               // required, but may be empty
+	Plaintext      bool      `json:"plaintext,omitempty"` // it calls the pods from its CIDRs, without a sidecar
 	ServiceAccount string    `json:"serviceAccount,omitempty"`
 	Access         string    `json:"access,omitempty"` // all or listed; the default depends on its access points
 	Group          *GroupRef `json:"group,omitempty"`  // of the app, if it is another group than the service's
@@ -62,6 +63,9 @@ func (c *ClientSpec) validate(v *field.Violations) {
 	}
 	for i, s := range c.CIDRs {
 		v.In("cidrs").At(i).Check(checkCIDR(s))
+	}
+	if c.Plaintext && len(c.CIDRs) == 0 {
+		v.In("plaintext").Add("requires cidrs: a caller without a sidecar is recognized only by its address")
 	}
 	if c.ServiceAccount != "" {
 		v.In("serviceAccount").Check(field.CheckDNSName(c.ServiceAccount))

@@ -1510,6 +1510,12 @@ components:
                 The addresses from which the client calls, directly or through an ingress gateway. While a client of an
                 exposed service has any, other callers outside the mesh are refused, see `external.clientsOnly`. A client
                 with only cidrs, whose app is placed on no cluster, runs outside the mesh.
+            plaintext:
+              type: boolean
+              description: >-
+                The client has no sidecar, and calls the pods directly from its `cidrs`. The service's ports then accept
+                plain text from these addresses, and all other callers still need mutual TLS. The `cidrs` of such a client
+                don't apply to calls through an ingress gateway.
             serviceAccount: { type: string, description: 'The client''s identity. Without it, the client is identified by its namespace.' }
             access:
               type: string

@@ -350,6 +350,7 @@ var clientFields = []optionalField[*intent.ClientSpec]{
 		s.Namespaces = b.some("namespaces", "ns0", "ns1", "gateways")
 	}},
 	{"cidrs", 40, func(b *FleetBuilder, s *intent.ClientSpec) { s.CIDRs = b.some("cidrs", "10.0.0.0/8", "2001:db8::/32") }},
+	{"plaintext", 15, func(_ *FleetBuilder, s *intent.ClientSpec) { s.Plaintext, s.CIDRs = true, []string{"10.1.0.0/16"} }},
 	{"serviceAccount", 40, func(_ *FleetBuilder, s *intent.ClientSpec) { s.ServiceAccount = "sa" }},
 	{"access", 30, func(b *FleetBuilder, s *intent.ClientSpec) {
 		s.Access = b.one("access", intent.AccessAll, intent.AccessListed)

@@ -33,14 +33,24 @@ func (s *State) IsOutsideClient(client *intent.Object) bool {
 	return len(spec.Namespaces) == 0 && len(spec.CIDRs) > 0 && len(s.ClientClusters(client)) == 0
 }
 
-// ClientsWithCIDRs returns the clients of a service that have CIDRs, in path order.
+// ClientsWithCIDRs returns the clients of a service whose CIDRs apply at ingress gateways, in path order.
 func (s *State) ClientsWithCIDRs(service intent.Path) (out []*intent.Object) {
 	for client := range s.List(intent.KindClient, service) {
-		if len(client.ClientSpec().CIDRs) > 0 {
+		if spec := client.ClientSpec(); len(spec.CIDRs) > 0 && !spec.Plaintext {
 			out = append(out, client)
 		}
 	}
 	return out
+}
+
+// HasPlaintextClient reports whether a client calls a service without a sidecar.
+func (s *State) HasPlaintextClient(service intent.Path) bool {
+	for client := range s.List(intent.KindClient, service) {
+		if client.ClientSpec().Plaintext {
+			return true
+		}
+	}
+	return false
 }
 
 // ClientsInNamespace returns the clients, of any group, that call from a

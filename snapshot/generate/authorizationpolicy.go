@@ -176,6 +176,12 @@ func localTrustDomainSource(identities []plan.Identity) source {
 // X-Forwarded-For (remoteIpBlocks), which a caller can forge and TCP does not have.
 func addressSource(a *plan.Addresses) source {
 	s := source{cidrs: a.CIDRs, notNamespaces: a.ExceptNamespaces}
+	switch { // the principal * matches every caller that has an identity
+	case a.IsPlaintextOnly:
+		s.notPrincipals = []string{"*"}
+	case a.IsMutualTLSOnly:
+		s.principals = []string{"*"}
+	}
 	var names []string
 	for _, host := range a.ExceptHosts {
 		names = append(names, "*_."+host)

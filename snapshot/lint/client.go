@@ -71,6 +71,15 @@ func sharedAccountWarnings(st *state.State, service *intent.Object) (out []plan.
 	return out
 }
 
+// plaintextClientWarnings warns of plaintext clients that an open service refuses.
+func plaintextClientWarnings(st *state.State, service *intent.Object) []plan.Problem {
+	spec := service.ServiceSpec()
+	if spec.Authorization != intent.AuthorizeOpen || spec.TLSMode() != intent.TLSMutual || !st.HasPlaintextClient(service.Path) {
+		return nil
+	}
+	return []plan.Problem{plan.NewProblem(service.Path, "its plaintext clients are refused, because an open service has no policy that checks addresses: set authorization to clients")}
+}
+
 // missingClientWarnings warns of a service that nobody may call, and of clients that may call
 // nothing.
 func missingClientWarnings(st *state.State, service *intent.Object) []plan.Problem {

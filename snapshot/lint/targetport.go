@@ -46,9 +46,12 @@ func targetPortWarnings(st *state.State, service *intent.Object) (out []plan.Pro
 }
 
 // admitsByPort reports whether the callers of a service are admitted to its own ports only: by a NetworkPolicy,
-// by a policy for some of several ports, or beside another service of the same pods.
+// by a policy for some of several ports, in plain text, or beside another service of the same pods.
 func admitsByPort(st *state.State, service *intent.Object) bool {
 	spec, isRestricted := service.ServiceSpec(), intent.RestrictsCallers(service)
+	if plan.AdmitsPlaintextClient(st, service) {
+		return true
+	}
 	exposures, _ := spec.Exposures()
 	if isRestricted && (!spec.HasSidecar() || len(exposures) > 0 && len(exposures) < len(spec.AllPorts())) {
 		return true

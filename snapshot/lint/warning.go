@@ -25,6 +25,7 @@ var warners = map[intent.Kind][]func(st *state.State, unit *intent.Object) []pla
 		clientIdentityWarnings,
 		clientLabelWarnings,
 		sharedAccountWarnings,
+		plaintextClientWarnings,
 		longListWarnings,
 		missingClientWarnings,
 		accessPointWarnings,

@@ -65,6 +65,8 @@ type Addresses struct {
 	ExceptNamespaces []string
 	// ExceptHosts has the hosts in the SNI of calls through the east-west gateway.
 	ExceptHosts []string
+	// A connection must also be plain text, or must also use mutual TLS, if one of these is set.
+	IsPlaintextOnly, IsMutualTLSOnly bool
 }
 
 // SidecarAccess returns a plan with only the access of a service, as sidecars would enforce it.
@@ -124,7 +126,7 @@ func clientPolicies(p *service, out *report) (policies []Policy) {
 	if p.spec.TLSMode() == intent.TLSNone && len(p.clients) > 0 && p.Ambient.Plane.HasSidecars() {
 		out.problem(p.intent.Path, "clients are recognized by their mutual TLS identity, and with management.tlsType NONE calls inside a cluster have none: they are refused")
 	}
-	hasAllow := false
+	hasAllow, hasPlaintextClient := false, p.state.HasPlaintextClient(p.intent.Path)
 	for _, c := range p.clients {
 		callers := clientCallers(p, &c, out)
 		add := func(action intent.Action, scopes []Scope, origins []AccessPoint) {
@@ -133,6 +135,9 @@ func clientPolicies(p *service, out *report) (policies []Policy) {
 			hasAddresses := callers.Addresses != nil && (action == intent.Deny || !p.isOutOfScope(&c))
 			if len(scopes) > 0 && (len(callers.Identities) > 0 || hasAddresses) {
 				rules = []AccessRule{{callers, scopes}}
+				if action == intent.Allow && hasPlaintextClient {
+					rules[0].Callers.Addresses = separatePlaintext(p, &c, callers.Addresses)
+				}
 			}
 			if rules = append(rules, outsideRules(p, &c, action, scopes)...); len(rules) > 0 {
 				hasAllow = hasAllow || action == intent.Allow
@@ -166,7 +171,7 @@ func clientCallers(p *service, c *Client, out *report) Callers {
 	case len(callers.Identities) > 0, p.isOutOfScope(c):
 	case p.callsOnlyThroughIngress(c):
 		if len(outsidePorts(p.state, p.intent)) == 0 {
-			out.problem(c.Path, "its app is placed on no cluster, and with management.tlsType %s the service refuses calls from outside the mesh, even from cidrs: place app %s, or let it call through an ingress gateway (externalSupport)", intent.TLSMutual, c.Spec.App)
+			out.problem(c.Path, "its app is placed on no cluster, and with management.tlsType %s the service refuses calls from outside the mesh, even from cidrs: set plaintext: true if it has no sidecar, place app %s, or let it call through an ingress gateway (externalSupport)", intent.TLSMutual, c.Spec.App)
 		}
 		return Callers{}
 	case p.state.IsOutsideClient(p.state.Get(c.Path)):
@@ -180,7 +185,7 @@ func clientCallers(p *service, c *Client, out *report) Callers {
 }
 
 func clientAddresses(p *service, c *Client, out *report) *Addresses {
-	a := &Addresses{CIDRs: sorted.Unique(c.Spec.CIDRs), ExceptNamespaces: GatewayNamespaces(p.clusterSpec.GatewaysOf(intent.Ingress))}
+	a := &Addresses{CIDRs: sorted.Unique(c.Spec.CIDRs), IsPlaintextOnly: c.Spec.Plaintext, ExceptNamespaces: GatewayNamespaces(p.clusterSpec.GatewaysOf(intent.Ingress))}
 	if !HasEastWestGateway(p.cluster) {
 		return a
 	}
@@ -195,6 +200,17 @@ func clientAddresses(p *service, c *Client, out *report) *Addresses {
 	}
 	a.ExceptHosts = sorted.Unique(a.ExceptHosts)
 	return a
+}
+
+// separatePlaintext returns the addresses, which may be nil, that admit a client to ports which accept plain text
+// for a plaintext client. The other clients still need mutual TLS, which the PeerAuthentication no longer ensures.
+func separatePlaintext(p *service, c *Client, addresses *Addresses) *Addresses {
+	if addresses == nil {
+		return nil
+	}
+	limited := *addresses
+	limited.IsMutualTLSOnly = !c.Spec.Plaintext && p.intent.ServiceSpec().TLSMode() == intent.TLSMutual
+	return &limited
 }
 
 // openPolicies let everybody call an open service when another service intent limits the

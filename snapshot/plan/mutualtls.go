@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // MutualTLS says whether the pods of a service require mutual TLS or also accept plain text.
@@ -38,24 +39,33 @@ func planMutualTLS(p *service, out *report) *MutualTLS {
 			continue
 		}
 		m.Origins = append(m.Origins, o.Path)
-		if ports := TargetPorts(spec.AllPorts()); spec.TLSMode() == intent.TLSMutual && !spec.IsAudited() {
+		isMutual := spec.TLSMode() == intent.TLSMutual && !spec.IsAudited()
+		m.IsRequired = m.IsRequired || isMutual
+		if ports := TargetPorts(spec.AllPorts()); isMutual && !AdmitsPlaintextClient(p.state, o) {
 			closed = append(closed, ports...)
 		} else {
 			open = append(open, ports...)
 		}
 	}
-	if m.IsRequired = len(closed) > 0; !m.IsRequired {
+	if !m.IsRequired {
 		return m
 	}
+	wantsPlaintext := p.TLSMode != intent.TLSMutual || AdmitsPlaintextClient(p.state, p.intent)
 	for _, port := range append(open, allOpenPorts(p)...) {
 		if !slices.Contains(closed, port) {
 			number, _ := strconv.Atoi(port) // written by TargetPorts
 			m.PlainPorts = append(m.PlainPorts, number)
-		} else if p.TLSMode != intent.TLSMutual && slices.Contains(p.Pods.Ports, port) {
+		} else if wantsPlaintext && slices.Contains(p.Pods.Ports, port) {
 			out.problem(p.intent.Path, "port %s of its pods requires mutual TLS, because another service with the same pods and port does", port)
 		}
 	}
 	return m
+}
+
+// AdmitsPlaintextClient reports whether the ports of a service accept plain text for one of its clients. That
+// requires enforced AuthorizationPolicies, because only they keep other callers out.
+func AdmitsPlaintextClient(st *state.State, svc *intent.Object) bool {
+	return intent.RestrictsCallers(svc) && st.HasPlaintextClient(svc.Path)
 }
 
 // checkSimpleTLS reports the calls that the pods' sidecars refuse because they have TLS that is not Istio's.

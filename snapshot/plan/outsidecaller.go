@@ -140,7 +140,7 @@ func (s Scope) operationsAt(port string) []Operation {
 // some scopes, if it can make any. A client without ALLOW access points needs a token if the
 // service accepts any. Otherwise its access points say which requests need one.
 func outsideRules(p *service, c *Client, action intent.Action, scopes []Scope) []AccessRule {
-	if len(c.Spec.CIDRs) == 0 {
+	if len(c.Spec.CIDRs) == 0 || c.Spec.Plaintext {
 		return nil
 	}
 	ports := slices.DeleteFunc(outsidePorts(p.state, p.intent), func(port outsidePort) bool { return !port.isHTTP })
@@ -250,7 +250,7 @@ func ingressUsers(spec *intent.ServiceSpec) []string {
 // callsOnlyThroughIngress reports whether a client can't connect to the pods itself: it runs outside the
 // mesh, and they require mutual TLS. Workloads of the mesh are not this client, whatever their address.
 func (p *service) callsOnlyThroughIngress(c *Client) bool {
-	return p.spec.TLSMode() == intent.TLSMutual && p.state.IsOutsideClient(p.state.Get(c.Path))
+	return p.spec.TLSMode() == intent.TLSMutual && !c.Spec.Plaintext && p.state.IsOutsideClient(p.state.Get(c.Path))
 }
 
 // gatewayConditions returns the conditions under which gateways pass calls to a listener on to the
@@ -277,6 +277,9 @@ func gatewayConditions(p *service, l *Listener) (conditions []intent.Condition, 
 
 // IsIngressClient reports whether all calls of a client are among those from outside the mesh.
 func IsIngressClient(st *state.State, client *intent.Object) bool {
+	if client.ClientSpec().Plaintext {
+		return false
+	}
 	svc := st.Get(client.Path.Service())
 	return st.IsOutsideClient(client) && len(outsidePorts(st, svc)) > 0 && intent.MergeServiceSpecs(st.IntentsOfService(svc)).TLSMode() == intent.TLSMutual
 }

@@ -181,3 +181,43 @@ func TestSharedAccountNotes(t *testing.T) {
 
 	expectAccessNotes(t, m, note("g0/carts and g1/job"), fleettest.PutOp(t, client+"/access-points/ap", fleettest.AccessPointSpec("GET")))
 }
+
+func TestPlaintextClient(t *testing.T) {
+	m, path := storeWithAccounts(t), fleettest.ServicePath(0, 0)
+	scraper := func(isPlaintext bool) intent.Op {
+		return fleettest.PutOp(t, path+"/clients/scraper", &intent.ClientSpec{App: "scraper", AppLabel: "app=scraper", CIDRs: []string{"10.1.0.0/16"}, Plaintext: isPlaintext})
+	}
+	expect := func(id identity, port int, want string) {
+		t.Helper()
+		v := verdictAtPods(m.State(), id, port)
+		got := v.problem
+		for _, p := range v.Allow {
+			got += describeVerdict(&p, "allowed")
+		}
+		if got != want {
+			t.Errorf("%+v at port %d: got %q, want %q", id, port, got, want)
+		}
+	}
+	from := func(cidr string) string {
+		return "calls are allowed if source.ip is " + cidr + " and connection.sni is not *_.svc0.shop.svc.cluster.local"
+	}
+	const strict = "the service requires mutual TLS"
+	inMesh := fleettest.ClientSpec()
+	inMesh.CIDRs = []string{"10.2.0.0/16"}
+
+	m.MustApply(t, fleettest.PutOp(t, path+"/clients/c", inMesh), scraper(false))
+	expect(identity{}, 8080, strict)
+
+	m.MustApply(t, scraper(true))
+	expect(identity{}, 8080, from("10.1.0.0/16"))
+	expect(identity{}, 9090, strict)
+	expect(identity{"cluster.local", "shop", "stranger"}, 8080, from("10.2.0.0/16"))
+
+	m.MustApply(t, fleettest.RemoveOp(path+"/clients/c"))
+	if m.State().ListsAddresses(m.State().Get(path)) {
+		t.Error("the client limits the callers at ingress gateways")
+	}
+
+	m.MustApply(t, serviceOp(t, func(s *intent.ServiceSpec) { s.Authorization = intent.AuthorizeOpen }))
+	expect(identity{}, 8080, strict)
+}

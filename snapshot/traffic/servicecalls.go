@@ -192,7 +192,9 @@ func (c *serviceCalls) addRawRoutes(way *response.Way, r *plan.CallerRoutes, fro
 // recognized by its addresses, if the service accepts calls without an identity.
 func (c *serviceCalls) wayFromAddresses(client *intent.Object, port intent.ServicePort) response.Way {
 	spec := client.ClientSpec()
-	if len(spec.CIDRs) == 0 || len(spec.Namespaces) > 0 || len(c.servers) == 0 || c.service.ServiceSpec().TLSMode() == intent.TLSMutual {
+	isOutside := len(spec.CIDRs) > 0 && len(spec.Namespaces) == 0
+	usesPlaintext := spec.Plaintext || isOutside && c.service.ServiceSpec().TLSMode() != intent.TLSMutual
+	if !usesPlaintext || len(c.servers) == 0 {
 		return response.Way{Problems: []string{"the calling app runs on no cluster"}}
 	}
 	return c.plaintextWay(c.servers[0], port, client.Path)
