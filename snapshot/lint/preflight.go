@@ -1,0 +1,36 @@
+package lint
+
+import (
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/plan"
+)
+
+// preflightWarnings warns of an exposed service that requires a token even for CORS preflights, which never have one.
+func preflightWarnings(st *state.State, service *intent.Object) []plan.Problem {
+	if !service.ServiceSpec().NeedsOutsideToken() || handlesPreflights(st, service) {
+		return nil
+	}
+	return []plan.Problem{plan.NewProblem(service.Path, "browsers can't call it from other origins, because their CORS preflights (OPTIONS) have no token and get 403. "+
+		"If they need to, add a route with cors, so that the ingress gateway answers the preflights")}
+}
+
+// handlesPreflights reports whether a route answers preflights, or callers outside the mesh may send them without a token.
+func handlesPreflights(st *state.State, service *intent.Object) bool {
+	for rule := range st.RulesOfService(service) {
+		if rule.RoutingRuleSpec().CORS != nil {
+			return true
+		}
+	}
+	for _, client := range st.ClientsWithCIDRs(service.Path) {
+		for o := range st.List(intent.KindAccessPoint, client.Path) {
+			ap := o.AccessPointSpec()
+			if ap.Action == intent.Allow && len(ap.Users) == 0 && slices.Contains(ap.Access, "OPTIONS") {
+				return true
+			}
+		}
+	}
+	return false
+}

@@ -1,0 +1,31 @@
+package lint
+
+import (
+	"testing"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/routing"
+	"github.com/meshwright/meshwright/internal/fleettest"
+)
+
+func TestPreflightWarning(t *testing.T) {
+	const warning = "browsers can't call it from other origins, because their CORS preflights (OPTIONS) have no token and get 403. " +
+		"If they need to, add a route with cors, so that the ingress gateway answers the preflights"
+	m, path, cluster := fleettest.Clusters(t, 1), fleettest.ServicePath(0, 0), fleettest.ClusterSpec(0)
+	cluster.Gateways = append(cluster.Gateways, intent.Gateway{Name: "ingressgateway", Role: intent.Ingress, Addresses: []string{"192.0.2.1"}})
+	m.MustApply(t, append(fleettest.GroupOps(t, 0, fleettest.GroupSpec("shop", 0, 0)), fleettest.PutOp(t, fleettest.ClusterPath(0), cluster))...)
+	spec := fleettest.ServiceSpec(0)
+	spec.ExternalSupport, spec.ExternalName, spec.Peers = true, "api.example.com", intent.PeersDeny
+	spec.JWT = []intent.JWTRule{{Issuer: "idp", JWKSURI: "https://idp.example.com/keys"}}
+	service := fleettest.PutOp(t, path, spec)
+	cors := &routing.CORS{AllowOrigins: []routing.StringMatch{{Exact: "https://shop.example"}}}
+	public := fleettest.PutOp(t, path+"/clients/public", &intent.ClientSpec{App: "public", AppLabel: "app=public", CIDRs: []string{"0.0.0.0/0"}})
+	allow := func(method string) intent.Op {
+		return fleettest.PutOp(t, public.Path+"/access-points/ap", fleettest.AccessPointSpec(method))
+	}
+
+	expectWarnings(t, m.Copy(), []intent.Op{service}, warning)
+	expectWarnings(t, m.Copy(), []intent.Op{service, public, allow("GET")}, warning)
+	expectWarnings(t, m.Copy(), []intent.Op{service, public, allow("OPTIONS")})
+	expectWarnings(t, m.Copy(), []intent.Op{service, fleettest.PutOp(t, path+"/routing-rules/cors", &intent.RoutingRuleSpec{CORS: cors})})
+}
