@@ -130,7 +130,7 @@ func (r *request) deleteObjects(docs documents.Documents, options pipeline.Optio
 		}
 		sources = nil
 		for _, e := range slices.Backward(entries) {
-			if !ignoreAbsent || cmp.Or(st.Get(e.Path), pending[e.Path]) != nil {
+			if !ignoreAbsent || cmp.Or(st.Stored(e.Path), pending[e.Path]) != nil {
 				ops, sources = append(ops, e.op), append(sources, e.Document)
 			}
 		}

@@ -63,7 +63,7 @@ func (r *request) editDocument(body any, edit editFunc) (*rest.Response, error) 
 
 	var sources []*documents.Document
 	done, err := r.commitDocuments(func(st *state.State) (command rules.Command, err error) {
-		if st.Get(p) == nil {
+		if st.Stored(p) == nil {
 			return command, objectNotFound(p)
 		}
 		if err := r.checkDocumentVersion(st, p); err != nil {

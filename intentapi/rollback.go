@@ -66,7 +66,7 @@ func (r *request) findRollback(p intent.Path, moment string, withChildren bool) 
 		if err != nil {
 			return nil, err
 		}
-		if old = earlier.Get(p); old == nil {
+		if old = earlier.Stored(p); old == nil {
 			return nil, intent.Errorf(intent.NotFound, "%s did not exist at revision %s: see its history", document.Name(p), earlier.Revision())
 		}
 		if withChildren {

@@ -91,3 +91,27 @@ func FuzzDecode(f *testing.F) {
 		}
 	})
 }
+
+func TestGroupClients(t *testing.T) {
+	group := func(clients string) string {
+		return "{apiVersion: meshwright.io/v1, kind: Group, metadata: {name: g}, spec: {clients: [" + clients + "]}}"
+	}
+	text := group("backup, {name: scraper, allow: [GET /metrics]}")
+	for range 2 { // the second round reads the output of the first
+		ops, err := parse(text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		want := []intent.GroupClient{{Name: "backup"}, {Name: "scraper", Allow: []string{"GET /metrics"}}}
+		if diff := cmp.Diff(want, ops[0].Object.GroupSpec().Clients); diff != "" {
+			t.Errorf("(-want +got):\n%s", diff)
+		}
+		text = marshal(t, document.FromStored(ops[0].Object))
+	}
+
+	for _, clients := range []string{"a, a", "{name: a, allow: }", "{name: a, allow: []}", "{name: a, alow: [GET /]}", "{name: a, allow: [/metrics]}", `{name: a, allow: ["GET "]}`} {
+		if _, err := parse(group(clients)); err == nil {
+			t.Errorf("the clients %s are accepted", clients)
+		}
+	}
+}

@@ -88,8 +88,7 @@ var Forms = []Form{
 			}
 			return p.Project().Name()
 		}}},
-		Shorthands: []Shorthand{{"placements", placementsSchema}, {"apps", appsSchema}},
-		Replaced:   map[string]string{"serviceAccounts": "apps: {APP: {serviceAccount: NAME}}", "appLabels": "apps: {APP: {labels: {KEY: VALUE}}}"},
+		Shorthands: []Shorthand{{"placements", placementsSchema}, {"apps", appsSchema}, {"clients", groupClientsSchema}},
 		expand:     expandGroup, shorten: shortenGroup,
 	},
 	{Name: "TrafficGroup", Kind: intent.KindTrafficGroup, Scopes: []Scope{projectScope, groupScope, nameScope}},

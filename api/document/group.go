@@ -86,6 +86,7 @@ func expandGroup(d *draft) {
 	if len(accounts) > 0 {
 		d.Spec["serviceAccounts"] = accounts
 	}
+	d.expandGroupClients()
 }
 
 // expandApps moves the labels of the apps to appLabels, and returns the service accounts of the apps.
@@ -132,6 +133,7 @@ func shortenGroup(_ intent.Path, spec map[string]any) {
 		entry := mapOf(entries[len(entries)-1])
 		entry["apps"] = append(listOf(entry["apps"]), app)
 	}
+	shortenGroupClients(spec)
 	if len(entries) > 0 {
 		spec["placements"] = entries
 	}

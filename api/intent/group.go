@@ -18,6 +18,8 @@ type GroupSpec struct {
 	AppLabels       map[string]map[string]string `json:"appLabels,omitempty" max:"1000"`       // the labels of each app's pods
 	DataPlane       DataPlane                    `json:"dataPlane,omitempty"`                  // default: that of each cluster
 
+	// Clients are apps of the group that may call all of its services.
+	Clients []GroupClient `json:"clients,omitempty" max:"16"`
 	// SidecarScope generates a Sidecar for the namespace, so that its proxies
 	// receive only the configuration of services that clients there may call.
 	SidecarScope bool `json:"sidecarScope,omitempty"`
@@ -79,6 +81,7 @@ func (g *GroupSpec) validate(v *field.Violations) {
 		v.In("namespace").Check(field.CheckDNSLabel(g.Namespace))
 	}
 	g.DataPlane.validate(v)
+	validateGroupClients(v.In("clients"), g.Clients)
 	apps, names := map[string]int{}, map[string]int{}
 	for i := range g.Placements {
 		p, at := &g.Placements[i], v.In("placements").At(i)

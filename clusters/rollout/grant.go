@@ -23,7 +23,7 @@ func NeedsGrants(r *intent.RolloutSpec, action waves.Action) bool {
 // The result is meaningless if ctx has ended.
 func LostGrant(ctx context.Context, st *state.State, rollout *intent.Object) string {
 	staged := st.WithRollout(rollout)
-	ops := slices.DeleteFunc(slices.Clone(rollout.RolloutSpec().Ops), func(op intent.Op) bool { return staged.Get(op.Path) == st.Get(op.Path) })
+	ops := slices.DeleteFunc(slices.Clone(rollout.RolloutSpec().Ops), func(op intent.Op) bool { return staged.Stored(op.Path) == st.Stored(op.Path) })
 	err := grant.CheckIntents(staged, ops)
 	if err == nil {
 		err = grant.CheckObjects(ctx, diff.OfRollout(st, rollout), ops)

@@ -1117,6 +1117,16 @@ components:
               description: 'The labels of each app''s pods, by the app''s name. They apply to services and clients without an appLabel.'
               additionalProperties: { $ref: '#/components/schemas/StringMap' }
             dataPlane: { type: string, enum: [sidecar, ambient, mixed], description: 'That of the apps in the namespace. The default is that of each cluster.' }
+            clients:
+              type: array
+              description: 'Apps of the group that are clients of all its services, including later ones. A service''s own client of the same name takes precedence.'
+              items:
+                type: object
+                additionalProperties: false
+                required: [name]
+                properties:
+                  name: { type: string, description: 'The name of the app.' }
+                  allow: { type: array, items: { type: string }, description: 'The only calls that the app may make, such as `GET /metrics`. It is then a client of HTTP services only.' }
             appContexts:
               type: array
               description: 'The deployments by EMCO whose pods may be running. Meshwright maintains this list, and removes the placements of a deployment once EMCO has uninstalled it.'

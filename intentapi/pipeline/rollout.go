@@ -112,7 +112,7 @@ func (w *write) competingRollouts(inWaves *diff.Diff) []*intent.Object {
 // onlyRevokes reports whether the operations change no stored intent, except by deletions that only take access away.
 func (w *write) onlyRevokes() bool {
 	return !slices.ContainsFunc(w.command.Ops, func(op intent.Op) bool {
-		was, is := w.diff.Old.Get(op.Path), w.diff.New.Get(op.Path)
+		was, is := w.diff.Old.Stored(op.Path), w.diff.New.Stored(op.Path)
 		return was != is && (is != nil || !isRevocation(w.diff, was))
 	})
 }
@@ -120,6 +120,9 @@ func (w *write) onlyRevokes() bool {
 // isRevocation reports whether a deleted object is a client or an access point without which no further call is allowed.
 func isRevocation(d *diff.Diff, deleted *intent.Object) bool {
 	if deleted.Kind() != intent.KindClient && deleted.Kind() != intent.KindAccessPoint {
+		return false
+	}
+	if d.New.IsInherited(deleted.Path) || d.New.IsInherited(deleted.Path.Parent()) { // the group's entry may allow more
 		return false
 	}
 	if client := d.New.Get(deleted.Path.Parent()); client != nil && deleted.Kind() == intent.KindAccessPoint {
@@ -176,7 +179,7 @@ func (w *write) diffInWaves() (*diff.Diff, []intent.Op, error) {
 		return nil, nil, err
 	}
 
-	rest := slices.DeleteFunc(state.ChangedPaths(w.diff.Changes), func(p intent.Path) bool { return w.state.Get(p) != first.Next.Get(p) })
+	rest := slices.DeleteFunc(state.ChangedPaths(w.diff.Changes), func(p intent.Path) bool { return w.state.Stored(p) != first.Next.Stored(p) })
 	return diff.New(first.Next, w.diff.New, first.Next.ChangesTo(w.diff.New, rest)), immediate.Ops, nil
 }
 

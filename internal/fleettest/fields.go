@@ -106,6 +106,9 @@ var groupFields = []optionalField[*intent.GroupSpec]{
 		s.AppContexts = []intent.AppContext{{ID: "1001", Active: true}}
 	}},
 	{"web by label", 40, func(b *FleetBuilder, s *intent.GroupSpec) { s.Placements[1].Selector = b.selector() }},
+	{"clients", 25, func(_ *FleetBuilder, s *intent.GroupSpec) {
+		s.Clients = []intent.GroupClient{{Name: "job", Allow: []string{"GET /metrics"}}}
+	}},
 	{"sidecarScope", 50, func(_ *FleetBuilder, s *intent.GroupSpec) { s.SidecarScope = true }},
 	{"gatewayApi", 50, func(_ *FleetBuilder, s *intent.GroupSpec) { s.GatewayAPI = true }},
 }

@@ -46,7 +46,7 @@ func (tx *txn) clientWithoutLimit(c state.Change) *intent.Object {
 	if c.Old == nil || c.Path.Kind() != intent.KindAccessPoint || c.Old.AccessPointSpec().Action != intent.Allow {
 		return nil
 	}
-	client := tx.next.Get(c.Path.Parent())
+	client := tx.next.Stored(c.Path.Parent())
 	if client == nil || client.ClientSpec().Access != "" || tx.next.HasAllowAccessPoint(client.Path) {
 		return nil
 	}

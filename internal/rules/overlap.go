@@ -49,7 +49,7 @@ func overlapWith(s *state.State, rollout *intent.Object, ops []intent.Op) Overla
 	staged := s.WithRollout(rollout)
 	// A DELETE that names a stored object never waits for a rollout: it may revoke access.
 	deletesAtOnce := func(op intent.Op) bool {
-		return op.Method == intent.Delete && s.Get(op.Path) != nil && (!op.Prune || staged.Get(op.Path) != nil)
+		return op.Method == intent.Delete && s.Stored(op.Path) != nil && (!op.Prune || staged.Stored(op.Path) != nil)
 	}
 	for i, op := range ops {
 		indexes := byPath[op.Path]
@@ -57,8 +57,8 @@ func overlapWith(s *state.State, rollout *intent.Object, ops []intent.Op) Overla
 			continue
 		}
 		switch last := ops[indexes[len(indexes)-1]]; {
-		case op.Method == intent.Delete && len(indexes) == 1 && s.Get(op.Path) == nil:
-			if staged.Get(op.Path) != nil {
+		case op.Method == intent.Delete && len(indexes) == 1 && s.Stored(op.Path) == nil:
+			if staged.Stored(op.Path) != nil {
 				out.Withdrawing = append(out.Withdrawing, i)
 			}
 		case slices.ContainsFunc(ops, func(other intent.Op) bool { return covers(other, op.Path) && deletesAtOnce(other) }):
@@ -81,7 +81,7 @@ func covers(op intent.Op, p intent.Path) bool {
 
 // hasContent reports whether the object of an operation exists with the same content.
 func hasContent(s *state.State, op intent.Op) bool {
-	if s.Get(op.Path) == nil || op.Object == nil {
+	if s.Stored(op.Path) == nil || op.Object == nil {
 		return false
 	}
 	_, effect, _ := begin(s, s.Time()).applyOp(intent.Op{Method: intent.Put, Path: op.Path, Object: op.Object})
@@ -191,7 +191,7 @@ func (tx *txn) amendRollouts(c Command, overlaps []Overlap) error {
 // rolloutThatCreates returns the active rollout that alone has an object, or nil.
 func rolloutThatCreates(s *state.State, p intent.Path) *intent.Object {
 	for _, o := range s.RolloutsAt(p) {
-		if s.Get(p) == nil && slices.ContainsFunc(o.RolloutSpec().Ops, func(op intent.Op) bool { return op.Path == p && op.Object != nil }) {
+		if s.Stored(p) == nil && slices.ContainsFunc(o.RolloutSpec().Ops, func(op intent.Op) bool { return op.Path == p && op.Object != nil }) {
 			return o
 		}
 	}

@@ -27,15 +27,15 @@ func (tx *txn) restore(c Command) error {
 	}
 
 	for _, kind := range slices.Backward(intent.AllKinds) { // children before parents
-		for own := range tx.base.List(kind, "") {
+		for own := range tx.base.ListStored(kind, "") {
 			if r.deletes(own) {
 				r.deleteObject(own)
 			}
 		}
 	}
 	for _, kind := range intent.AllKinds {
-		for o := range backup.List(kind, "") {
-			if own := tx.base.Get(o.Path); r.restores(kind, own) {
+		for o := range backup.ListStored(kind, "") {
+			if own := tx.base.Stored(o.Path); r.restores(kind, own) {
 				r.putObject(o, own)
 			}
 		}
@@ -99,7 +99,7 @@ func (r restorer) deletes(own *intent.Object) bool {
 	case intent.KindAgent:
 		return r.deletes(r.base.Get(own.Path.Parent()))
 	}
-	return r.backup.Get(own.Path) == nil && r.restores(own.Kind(), own) && !own.IsQuarantined()
+	return r.backup.Stored(own.Path) == nil && r.restores(own.Kind(), own) && !own.IsQuarantined()
 }
 
 func (r restorer) deleteObject(own *intent.Object) {

@@ -24,13 +24,13 @@ func opsToRestore(s *state.State, earlier *state.State, group intent.Path) (ops 
 		case o == nil:
 		case isDeleted[o.Path.Parent()]:
 			isDeleted[o.Path] = true
-		case earlier.Get(o.Path) == nil:
+		case earlier.Stored(o.Path) == nil:
 			isDeleted[o.Path] = true
 			ops = append(ops, intent.Op{Method: intent.Delete, Path: o.Path, Cascade: true})
 		}
 	}
 	for _, o := range slices.AppendSeq([]*intent.Object{earlier.Get(group)}, earlier.Children(group)) {
-		switch now := s.Get(o.Path); {
+		switch now := s.Stored(o.Path); {
 		case now == nil:
 			ops = append(ops, intent.Op{Method: intent.Put, Path: o.Path, Object: o, State: earlier.StateOf(o)})
 		case now != o:

@@ -23,7 +23,7 @@ func (tx *txn) checkRule(o *intent.Object) error {
 	at := v.In("spec")
 	for i, m := range spec.Match {
 		for j, name := range m.Clients {
-			if tx.next.Get(intent.Path(string(o.Path.Service())+"/clients/"+name)) == nil {
+			if tx.next.Stored(intent.Path(string(o.Path.Service())+"/clients/"+name)) == nil {
 				at.In("match").At(i).In("clients").At(j).Add("client %s does not exist below %s: create it first", name, document.Mention(o.Path.Service()))
 			}
 		}

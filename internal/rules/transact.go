@@ -39,7 +39,7 @@ func withOp(err error, i int, p intent.Path) error {
 // applyOrDivert is applyOp, unless the operation has an effect on a rollout alone. Its conditions
 // are about the stored object in both cases.
 func (tx *txn) applyOrDivert(op intent.Op, diverted intent.Effect) (*intent.Object, intent.Effect, error) {
-	old := tx.next.Get(op.Path)
+	old := tx.next.Stored(op.Path)
 	if diverted == "" || old != nil && op.Method == intent.Create {
 		return tx.applyOp(op)
 	}
@@ -51,7 +51,7 @@ func (tx *txn) applyOp(op intent.Op) (*intent.Object, intent.Effect, error) {
 	if err := checkShape(op); err != nil {
 		return nil, "", err
 	}
-	old := tx.next.Get(op.Path)
+	old := tx.next.Stored(op.Path)
 	if err := checkConditions(op, old); err != nil {
 		return nil, "", err
 	}
@@ -132,6 +132,9 @@ func checkConditions(op intent.Op, old *intent.Object) error {
 
 // checkParent requires that the object's parent exists.
 func (tx *txn) checkParent(p intent.Path) error {
+	if tx.next.IsInherited(p.Parent()) {
+		return inheritedError(p.Parent())
+	}
 	if parent := p.Parent(); parent != "" && tx.next.Get(parent) == nil {
 		if o := rolloutThatCreates(tx.base, parent); o != nil {
 			return intent.Errorf(intent.Conflict, "its parent, the %s, exists only in rollout %s: wait for it to end, or abort it", document.Mention(parent), o.Path.Name())
@@ -144,6 +147,11 @@ func (tx *txn) checkParent(p intent.Path) error {
 		return intent.Errorf(intent.Conflict, "its parent, the %s, does not exist: create it first", document.Mention(parent))
 	}
 	return nil
+}
+
+// inheritedError rejects a change to an object that a service inherits from its group.
+func inheritedError(p intent.Path) error {
+	return intent.Errorf(intent.Conflict, "the %s is inherited from the clients of its group: change the group, or give the service its own client of that name", document.Mention(p))
 }
 
 // put stores the operation's object and fills in the read-only metadata. It
@@ -191,6 +199,9 @@ func sameUserMetadata(a, b intent.Metadata) bool {
 // itself has written don't prevent it: the results of generators go with their generator
 // and their cluster, and the agent record and the join requests go with their cluster.
 func (tx *txn) delete(op intent.Op, old *intent.Object) error {
+	if tx.next.IsInherited(op.Path) {
+		return inheritedError(op.Path)
+	}
 	if old == nil {
 		return intent.Errorf(intent.NotFound, "the %s does not exist", op.Path.Kind().Noun())
 	}
@@ -230,7 +241,7 @@ func (tx *txn) checkChildLimit(p intent.Path) error {
 		return nil
 	}
 	n := 0
-	for range tx.next.List(p.Kind(), p.Parent()) {
+	for range tx.next.ListStored(p.Kind(), p.Parent()) {
 		if n++; n == most {
 			where := "in the store"
 			if parent := p.Parent(); parent != "" {

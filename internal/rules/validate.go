@@ -2,6 +2,7 @@ package rules
 
 import (
 	"maps"
+	"reflect"
 	"slices"
 
 	"github.com/meshwright/meshwright/api/document"
@@ -91,6 +92,9 @@ func (tx *txn) validateChange(c state.Change, services, resources affectedObject
 		return tx.checkAuthorities(c.New, spec)
 	case *intent.GroupSpec:
 		if c.Old == nil || affectsIntents(c.Old.GroupSpec(), spec) {
+			tx.addAffected(c.New, c.Path, services, resources)
+		}
+		if c.Old != nil && !reflect.DeepEqual(c.Old.GroupSpec().Clients, spec.Clients) {
 			tx.addAffected(c.New, c.Path, services, resources)
 		}
 		return tx.checkGroup(c, spec)

@@ -39,7 +39,7 @@ func (s *State) ChangesTo(next *State, paths []intent.Path) []Change {
 
 func changesAt(old, next *State, paths []intent.Path) (out []Change) {
 	for _, p := range paths {
-		if c := (Change{Path: p, Old: old.Get(p), New: next.Get(p)}); c.Old != c.New {
+		if c := (Change{Path: p, Old: old.Stored(p), New: next.Stored(p)}); c.Old != c.New {
 			out = append(out, c)
 		}
 	}

@@ -129,7 +129,7 @@ func (s *State) historyOf(includes func(intent.Path) bool) iter.Seq2[*HistoryEnt
 			}
 			after, hasLater := earliest[e.Path]
 			if !hasLater {
-				after = s.Get(e.Path)
+				after = s.Stored(e.Path)
 			}
 			if !yield(e, after) {
 				return
@@ -162,7 +162,7 @@ func (s *State) LastDeletion(p intent.Path) *HistoryEntry {
 // Version returns the version of an object with a resourceVersion, or nil if
 // the history does not have it.
 func (s *State) Version(p intent.Path, version string) *intent.Object {
-	if o := s.Get(p); o != nil && o.Metadata.ResourceVersion == version {
+	if o := s.Stored(p); o != nil && o.Metadata.ResourceVersion == version {
 		return o
 	}
 	for e := range s.HistoryOf(p) {

@@ -184,7 +184,7 @@ func (tx *Txn) stamp(decided *intent.Object, o *Outcome) *intent.Object {
 	if decided == nil {
 		return nil
 	}
-	stamped, old := *decided, tx.base.Get(decided.Path)
+	stamped, old := *decided, tx.base.Stored(decided.Path)
 	m := &stamped.Metadata
 	m.ResourceVersion, m.UpdatedAt = tx.next.revision.String(), tx.next.at
 	if old == nil && m.CreatedAt.Equal(o.At) {

@@ -119,7 +119,7 @@ func (st stagedState) catchUp(current *State, r *intent.RolloutSpec) *Txn {
 	tx := begin(st.state, current.at)
 	for _, outcome := range st.missed {
 		for _, o := range outcome.Objects {
-			tx.replace(o.Path, current.Get(o.Path))
+			tx.replace(o.Path, current.Stored(o.Path))
 		}
 		for _, v := range outcome.VIPs {
 			tx.SetVIP(v.Host, cmp.Or(r.ReservedVIPs[v.Host], current.VIP(v.Host)))

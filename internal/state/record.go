@@ -104,7 +104,7 @@ func (s *State) Records() iter.Seq[Record] {
 			return
 		}
 		for _, k := range intent.AllKinds {
-			for o := range s.List(k, "") {
+			for o := range s.ListStored(k, "") {
 				if !yield(Record{Object: &StoredObject{o.Path, o}}) {
 					return
 				}

@@ -122,8 +122,17 @@ func (s *State) tree(k intent.Kind) tree[intent.Path, *intent.Object] {
 	return s.objects[slices.Index(intent.AllKinds, k)]
 }
 
-// Get returns the object at a canonical path, or nil.
+// Get returns the object at a canonical path, or nil. It includes the clients and access points that a service
+// inherits from its group.
 func (s *State) Get(p intent.Path) *intent.Object {
+	if o := s.Stored(p); o != nil {
+		return o
+	}
+	return s.getInherited(p)
+}
+
+// Stored is like Get, without inherited objects.
+func (s *State) Stored(p intent.Path) *intent.Object {
 	k := p.Kind()
 	if k == "" {
 		return nil
@@ -140,14 +149,19 @@ func (s *State) Get(p intent.Path) *intent.Object {
 }
 
 // List yields the objects of a kind below a path, in path order. The path is
-// that of an object or a collection; "" means all objects of the kind.
+// that of an object or a collection; "" means all objects of the kind. It includes inherited objects.
 func (s *State) List(k intent.Kind, prefix intent.Path) iter.Seq[*intent.Object] {
 	return s.ListAfter(k, prefix, "")
 }
 
 // ListAfter is like List, but starts with the first object after the path after.
 func (s *State) ListAfter(k intent.Kind, prefix, after intent.Path) iter.Seq[*intent.Object] {
-	return func(yield func(*intent.Object) bool) { s.listAfter(k, prefix, after, yield) }
+	return func(yield func(*intent.Object) bool) { s.listWithInherited(k, prefix, after, yield) }
+}
+
+// ListStored is like List, without inherited objects.
+func (s *State) ListStored(k intent.Kind, prefix intent.Path) iter.Seq[*intent.Object] {
+	return func(yield func(*intent.Object) bool) { s.listAfter(k, prefix, "", yield) }
 }
 
 //go:noinline
@@ -165,14 +179,18 @@ func (s *State) listAfter(k intent.Kind, prefix, after intent.Path, yield func(*
 	})
 }
 
-// Children yields all objects below an object, parents before their children.
+// Children yields all objects below an object, parents before their children. It omits inherited objects, unless
+// the object itself is inherited.
 func (s *State) Children(p intent.Path) iter.Seq[*intent.Object] {
+	if s.IsInherited(p) {
+		return s.List(intent.KindAccessPoint, p)
+	}
 	return func(yield func(*intent.Object) bool) {
 		for _, k := range intent.AllKinds {
 			if depthOf(k) <= depthOf(p.Kind()) || p.Kind() == intent.KindCluster || p.Kind() == intent.KindProject || k == intent.KindCluster {
 				continue
 			}
-			for o := range s.List(k, p) {
+			for o := range s.ListStored(k, p) {
 				if !yield(o) {
 					return
 				}

@@ -72,7 +72,7 @@ func (tx *Txn) Delete(p intent.Path) {
 
 // replace stores an object, or deletes it if o is nil, and updates the indexes.
 func (tx *Txn) replace(p intent.Path, o *intent.Object) {
-	kind, old := p.Kind(), tx.next.Get(p)
+	kind, old := p.Kind(), tx.next.Stored(p)
 	var moved []*intent.Object // their index keys depend on the group
 	if kind == intent.KindGroup && changesIndexKeys(old, o) {
 		moved = tx.next.namespacedObjects(p)

@@ -111,3 +111,13 @@ func hasNoClient(st *state.State, service *intent.Object) bool {
 	}
 	return true
 }
+
+// inheritedClientWarnings warns of deleted clients whose apps can still call, as clients of the group.
+func inheritedClientWarnings(next *state.State, changes []state.Change) (out []plan.Problem) {
+	for _, c := range changes {
+		if c.Path.Kind() == intent.KindClient && next.IsInherited(c.Path) {
+			out = append(out, plan.NewProblem(c.Path, "the service now inherits this client from its group: to refuse its calls, declare it with allow: []"))
+		}
+	}
+	return out
+}

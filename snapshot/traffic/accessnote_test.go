@@ -221,3 +221,20 @@ func TestPlaintextClient(t *testing.T) {
 	m.MustApply(t, serviceOp(t, func(s *intent.ServiceSpec) { s.Authorization = intent.AuthorizeOpen }))
 	expect(identity{}, 8080, strict)
 }
+
+func TestGroupClientCalls(t *testing.T) {
+	m := storeWithAccounts(t)
+	group := *m.State().Get(fleettest.GroupPath(0)).GroupSpec()
+	group.Clients = []intent.GroupClient{{Name: "client", Allow: []string{"GET /export"}}}
+	old, next, changes := m.MustChange(t, fleettest.PutOp(t, fleettest.GroupPath(0), &group))
+
+	const want = "g0/client on edge/c0 can now call svc0.shop.mesh.internal:8080: GET /export is allowed; goes to its own cluster; uses mutual TLS"
+	if got := effectsOf(t, old, next, changes).Traffic; len(got) != 1 || got[0].Text != want {
+		t.Errorf("the plan has %+v, want %s", got, want)
+	}
+	for path, want := range map[string]response.Cause{"/export": response.CauseClient, "/items": response.CauseNoAccessPoint} {
+		if got := explainGet(t, next, "client", path); got.Cause != want {
+			t.Errorf("GET %s: got %+v, want the cause %s", path, got, want)
+		}
+	}
+}

@@ -177,7 +177,9 @@ func (in *callQuery) name(p intent.Path) string {
 
 // editFix returns a sentence that asks for a change of an object, such as "Widen the scope".
 func (in *callQuery) editFix(change string, p intent.Path) string {
-	if service := p.Service(); service != "" {
+	if in.latest.IsInherited(p) {
+		p = p.Group()
+	} else if service := p.Service(); service != "" {
 		p = service // its document has all objects within it
 	}
 	if !in.canRead(p) || p.Kind() == intent.KindGeneratorResult {

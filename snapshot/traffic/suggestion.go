@@ -118,6 +118,8 @@ func (t *trace) missingObjects() []*intent.Object {
 	switch {
 	case strings.ContainsAny(q.path, "*{}"): // an access point would take it for a pattern
 		return nil
+	case client != nil && st.IsInherited(client.Path): // it takes no access points
+		return nil
 	case client != nil && cause == response.CauseNoAccessPoint && st.RestrictsClient(client):
 		return []*intent.Object{newObject(st, client.Path+"/access-points", pointName, point)}
 	case client != nil || !slices.Contains([]response.Cause{response.CauseNotAClient, response.CauseSidecarScope, response.CauseCondition, response.CauseTLSMode}, cause):

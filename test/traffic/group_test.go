@@ -34,3 +34,28 @@ func TestSidecarScope(t *testing.T) {
 	m.Apply(t, groupDoc("sidecarScope: false", "server a", "frontend a b"))
 	expect(200)
 }
+
+// TestGroupClients lets a backup app on another cluster call the present and later services of its group.
+func TestGroupClients(t *testing.T) {
+	t.Parallel()
+	m := mesh.Shared(t)
+	a, b := m.Cluster(t, "a"), m.Cluster(t, "b")
+	a.Pod(t, mesh.PodConfig{App: "server", Ports: []int{8080, 8081, 8082}})
+	backup := b.Pod(t, mesh.PodConfig{App: "backup"})
+	addServiceOf(t, a, "catalog", "server", servicePort("http", 80, 8080), servicePort("tcp", 5432, 8081))
+	addServiceOf(t, a, "orders", "server", servicePort("http", 80, 8082))
+	const catalog, orders = "GET http://catalog.${NS}.mesh.internal", "GET http://orders.${NS}.mesh.internal"
+
+	m.Apply(t, groupDoc("serviceAccounts: {backup: backup}, clients: [{name: backup, allow: [GET /export]}]", "server a", "backup b")+
+		serviceDoc("catalog", "server", "port: 80, targetPort: 8080, protocol: HTTP, ports: [{port: 5432, targetPort: 8081, protocol: TCP}]"))
+	expectCases(t, []callCase{{backup, catalog + "/export", 200}, {backup, catalog + "/items", 403}, {backup, catalog + ":5432/export", mesh.NoAnswer}})
+
+	m.Apply(t, serviceDoc("orders", "server", "port: 80, targetPort: 8082, protocol: HTTP")+
+		clientDoc("catalog", "backup")+accessPointDoc("catalog", "backup", "read", "action: ALLOW, url: [/items], access: [GET]"))
+	expectCases(t, []callCase{
+		{backup, orders + "/export", 200},
+		{backup, orders + "/items", 403},
+		{backup, catalog + "/items", 200},
+		{backup, catalog + "/export", 403},
+	})
+}

@@ -1,0 +1,34 @@
+package document
+
+import "strconv"
+
+const groupClientsSchema = `{"type": "array",
+	"description": "Apps of the group that are clients of all its services, including later ones. A service's own client of the same name takes precedence.",
+	"items": {"anyOf": [{"type": "string", "description": "An app that may make every call."}, {
+		"type": "object", "required": ["name"], "additionalProperties": false, "description": "An app and its calls.", "properties": {
+			"name": {"type": "string", "description": "The name of the app."},
+			"allow": {"type": "array", "minItems": 1, "items": {"type": "string"},
+				"description": "The only calls that the app may make, such as GET /metrics. It is then a client of HTTP services only."}}}]}}`
+
+// expandGroupClients replaces the clients that are only a name with objects.
+func (d *draft) expandGroupClients() {
+	clients := listOf(d.Spec["clients"])
+	for i, client := range clients {
+		at := d.at + "/clients/" + strconv.Itoa(i)
+		d.checkFields(at, mapOf(client), []string{"name", "allow"})
+		if name, isName := client.(string); isName {
+			clients[i] = map[string]any{"name": name}
+		} else if calls, isPresent := mapOf(client)["allow"]; isPresent && calls == nil {
+			d.refuse(at+"/allow", "has no value: list the calls, such as [GET /metrics]")
+		}
+	}
+}
+
+func shortenGroupClients(spec map[string]any) {
+	clients := listOf(spec["clients"])
+	for i, client := range clients {
+		if fields := mapOf(client); len(fields) == 1 {
+			clients[i] = fields["name"]
+		}
+	}
+}

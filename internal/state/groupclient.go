@@ -1,0 +1,109 @@
+package state
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent"
+)
+
+// Services inherit the clients of their group. These clients and their access points are computed when they are
+// read, and are never stored. See docs/design/group-clients.md.
+
+// IsInherited reports whether the object at a path exists only because of the clients of its group.
+func (s *State) IsInherited(p intent.Path) bool { return s.getInherited(p) != nil }
+
+func (s *State) getInherited(p intent.Path) *intent.Object {
+	for _, o := range s.inheritedWithin(p.Kind(), p) {
+		if o.Path == p {
+			return o
+		}
+	}
+	return nil
+}
+
+// listWithInherited merges the stored and the inherited objects in path order.
+func (s *State) listWithInherited(k intent.Kind, prefix, after intent.Path, yield func(*intent.Object) bool) {
+	prefix = intent.Path(strings.TrimSuffix(string(prefix), "/"))
+	all := slices.DeleteFunc(s.inheritedWithin(k, prefix), func(o *intent.Object) bool { return o.Path <= after || o.Path == prefix })
+	if len(all) == 0 {
+		s.listAfter(k, prefix, after, yield)
+		return
+	}
+
+	s.listAfter(k, prefix, after, func(o *intent.Object) bool {
+		all = append(all, o)
+		return true
+	})
+	slices.SortFunc(all, func(a, b *intent.Object) int { return cmp.Compare(a.Path, b.Path) })
+	for _, o := range all {
+		if !yield(o) {
+			return
+		}
+	}
+}
+
+// inheritedWithin returns the inherited objects of a kind at or below a path, in no order.
+func (s *State) inheritedWithin(k intent.Kind, p intent.Path) (out []*intent.Object) {
+	if k != intent.KindClient && k != intent.KindAccessPoint {
+		return nil
+	}
+	if p.Group() == "" {
+		for group := range s.ListStored(intent.KindGroup, p) {
+			out = append(out, s.inheritedWithin(k, group.Path)...)
+		}
+		return out
+	}
+	group := s.Stored(p.Group())
+	if group == nil || len(group.GroupSpec().Clients) == 0 {
+		return nil
+	}
+
+	services := []*intent.Object{s.Stored(p.Service())}
+	if services[0] == nil {
+		services = slices.Collect(s.ListStored(intent.KindService, p))
+	}
+	for _, service := range services {
+		for _, entry := range group.GroupSpec().Clients {
+			client := service.Path + "/clients/" + intent.Path(entry.Name)
+			isRequested := client.IsWithin(p) || p.IsWithin(client)
+			if isRequested && appliesTo(entry, service.ServiceSpec()) && s.Stored(client) == nil {
+				out = append(out, inheritedObjects(k, client, entry, group)...)
+			}
+		}
+	}
+	return slices.DeleteFunc(out, func(o *intent.Object) bool { return !o.Path.IsWithin(p) })
+}
+
+// appliesTo reports whether a service inherits a group's client. The app's own pods are peers, and not clients.
+func appliesTo(entry intent.GroupClient, service *intent.ServiceSpec) bool {
+	canCheckRequests := service.IsHTTP() && service.HasSidecar()
+	return entry.Name != service.App && (len(entry.Allow) == 0 || canCheckRequests)
+}
+
+// inheritedObjects returns the client for an entry of a group, or its access points, depending on the kind.
+func inheritedObjects(k intent.Kind, client intent.Path, entry intent.GroupClient, group *intent.Object) (out []*intent.Object) {
+	add := func(p intent.Path, spec intent.Spec) {
+		m := &group.Metadata
+		out = append(out, &intent.Object{Path: p, Spec: spec, Metadata: intent.Metadata{
+			Name: p.Name(), Description: "Inherited from the group.",
+			ResourceVersion: m.ResourceVersion, Generation: m.Generation, CreatedAt: m.CreatedAt, UpdatedAt: m.UpdatedAt,
+		}})
+	}
+	if k == intent.KindClient {
+		access := intent.AccessListed
+		if len(entry.Allow) == 0 {
+			access = intent.AccessAll
+		}
+		add(client, &intent.ClientSpec{App: entry.Name, Access: access, Namespaces: []string{}, CIDRs: []string{}})
+		return out
+	}
+
+	for i, call := range entry.Allow {
+		method, path, _ := strings.Cut(call, " ")
+		add(client+"/access-points/allow-"+intent.Path(strconv.Itoa(i+1)), &intent.AccessPointSpec{Action: intent.Allow, Access: []string{method}, URL: []string{path}})
+	}
+	return out
+}
