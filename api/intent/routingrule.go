@@ -1,7 +1,9 @@
 package intent
 
 import (
+	"maps"
 	"reflect"
+	"slices"
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent/field"
@@ -65,6 +67,29 @@ func (r *RoutingRuleSpec) validate(v *field.Violations) {
 	if r.CORS != nil {
 		r.CORS.Validate(v.In("cors"))
 	}
+	v.Check(field.CheckRegexpTotal(r.regexps()))
+}
+
+// regexps returns the regular expressions of the rule.
+func (r *RoutingRuleSpec) regexps() (expressions []string) {
+	var matches []routing.StringMatch
+	for _, m := range r.Match {
+		if m.Path != nil {
+			matches = append(matches, *m.Path)
+		}
+		matches = slices.AppendSeq(matches, maps.Values(m.Headers))
+		matches = slices.AppendSeq(matches, maps.Values(m.QueryParams))
+	}
+	if r.CORS != nil {
+		matches = append(matches, r.CORS.AllowOrigins...)
+	}
+
+	for _, m := range matches {
+		if m.Regex != "" {
+			expressions = append(expressions, m.Regex)
+		}
+	}
+	return expressions
 }
 
 // checkRedirectFields refuses fields that have no effect on a redirected call.

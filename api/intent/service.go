@@ -223,7 +223,7 @@ func (j *JWTRule) validate(v *field.Violations) {
 		v.In("jwksUri").Check(field.CheckHTTPURL(j.JWKSURI))
 	}
 	if j.JWKS != "" {
-		v.In("jwks").Check(field.CheckJWKS(j.JWKS))
+		v.In("jwks").Check(field.CheckUsableJWKS(j.JWKS))
 	}
 	v.In("audiences").Check(field.CheckNotEmptied(j.Audiences))
 	v.In("audiences").EachNotEmpty(j.Audiences)

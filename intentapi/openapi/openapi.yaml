@@ -949,9 +949,9 @@ components:
           type: string
           enum: [DEFAULT, NONE, BASE, MERGE_SLASHES, DECODE_AND_MERGE_SLASHES]
           description: >-
-            The value of meshConfig.pathNormalization.normalization in the mesh, if it is not DECODE_AND_MERGE_SLASHES,
-            which Meshwright's values for Istio set. With any other value, a call can get around the paths of an access
-            point by writing `%2F` for a slash, and the access point has a warning.
+            The value of meshConfig.pathNormalization.normalization in the mesh. The default is DECODE_AND_MERGE_SLASHES if
+            the cluster's dataPlane is ambient or mixed, and otherwise Istio's default. Ambient pods require
+            DECODE_AND_MERGE_SLASHES, or a call can bypass the paths of an access point by writing `%2F` for a slash.
     Gateway:
       type: object
       required: [name, role]
@@ -1438,7 +1438,7 @@ components:
                 ttl: { $ref: '#/components/schemas/Duration', description: 'The lifetime of the cookie, such as 1h. Without it, the cookie lasts for the browser''s session.' }
             httpQueryParameter: { type: string, description: 'Calls with the same value of this query parameter go to the same instance.' }
             useSourceIp: { type: boolean, description: 'Calls from the same IP address go to the same instance.' }
-            minimumRingSize: { type: integer, minimum: 0, maximum: 8388608, description: 'The least number of entries in the hash ring. A larger ring distributes calls more evenly, and takes more memory.' }
+            minimumRingSize: { type: integer, minimum: 0, maximum: 16384, description: 'The least number of entries in the hash ring. A larger ring distributes calls more evenly, and takes more memory.' }
         warmupSeconds: { type: integer, minimum: 0, maximum: 86400, description: 'The time during which a new instance gets a growing share of the calls. It needs the type ROUND_ROBIN or LEAST_REQUEST.' }
     CircuitBreaking:
       type: object
@@ -1625,6 +1625,7 @@ components:
         labels: { $ref: '#/components/schemas/Labels', description: 'The labels of the version''s pods, such as `version: v2`. There must be at least one.' }
     HeaderChange:
       type: object
+      description: Values are literal, so `%` does not start a variable. Content-Length and Transfer-Encoding can't be set or added.
       additionalProperties: false
       properties:
         set: { $ref: '#/components/schemas/StringMap', description: 'The headers to set, by name. Each replaces the values that the header has.' }
@@ -1705,7 +1706,7 @@ components:
               required: [attempts]
               additionalProperties: false
               properties:
-                attempts: { type: integer, minimum: 0, maximum: 100, description: 'The largest number of retries of one call. 0 turns retries off.' }
+                attempts: { type: integer, minimum: 0, maximum: 10, description: 'The largest number of retries of one call. 0 turns retries off.' }
                 perTryTimeout: { $ref: '#/components/schemas/Duration', description: 'How long each attempt may take, such as 500ms.' }
                 'on': { type: string, description: 'Envoy''s retry conditions and status codes, separated by commas: 5xx,reset,503.' }
             fault:

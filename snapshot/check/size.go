@@ -18,6 +18,10 @@ const (
 	// validation compares each with all others.
 	maxMatches = 1000
 
+	// maxExcludedPaths is the longest regular expression, in bytes, with which a route excludes the path prefixes of
+	// other services. Envoy needs an instruction for each byte, and rejects all routes if there are more than 32768.
+	maxExcludedPaths = 16384
+
 	// maxServerName is the longest server name for mutual TLS in bytes. Envoy refuses
 	// a cluster with a longer one.
 	maxServerName = 255
@@ -32,6 +36,11 @@ func ValidateSize(r *resource.Config) error {
 		matches := 0
 		for _, route := range spec.Http {
 			matches += len(route.Match)
+			for _, m := range route.Match {
+				if size := len(m.GetWithoutHeaders()[":path"].GetRegex()); size > maxExcludedPaths {
+					return fmt.Errorf("would exclude %d bytes of other services' path prefixes, the limit is %d: use shorter prefixes, or several hosts", size, maxExcludedPaths)
+				}
+			}
 		}
 		if matches > maxMatches {
 			return fmt.Errorf("would generate a VirtualService with %d matches, the limit is %d: each match of a route counts once for every HTTP port", matches, maxMatches)

@@ -1,14 +1,13 @@
 package jwks
 
 import (
-	"crypto/ecdsa"
-	"crypto/ed25519"
-	"crypto/rsa"
 	"encoding/json"
 	"slices"
 	"strings"
 
 	"github.com/go-jose/go-jose/v4"
+
+	"github.com/meshwright/meshwright/api/intent/field"
 )
 
 // maxKeyBytes limits the keys of one issuer, as for the jwks of an intent.
@@ -28,7 +27,7 @@ func parseKeys(body []byte) (string, error) {
 	var keys []string
 	for _, raw := range published.Keys {
 		var key jose.JSONWebKey
-		if json.Unmarshal(raw, &key) != nil || !canVerify(&key) { // RFC 7517 says to ignore unknown keys
+		if json.Unmarshal(raw, &key) != nil || !field.CanVerify(&key) { // RFC 7517 says to ignore unknown keys
 			continue
 		}
 		if text, err := json.Marshal(jose.JSONWebKey{Key: key.Key, KeyID: key.KeyID, Algorithm: key.Algorithm}); err == nil {
@@ -44,20 +43,4 @@ func parseKeys(body []byte) (string, error) {
 		return "", errTooLarge
 	}
 	return set, nil
-}
-
-// canVerify reports whether a key is a public key for signatures, with an algorithm that suits it.
-func canVerify(key *jose.JSONWebKey) bool {
-	var algorithms []string
-	switch public := key.Key.(type) {
-	case *rsa.PublicKey:
-		algorithms = []string{"RS256", "RS384", "RS512", "PS256", "PS384", "PS512"}
-	case *ecdsa.PublicKey:
-		algorithms = []string{map[string]string{"P-256": "ES256", "P-384": "ES384", "P-521": "ES512"}[public.Params().Name]}
-	case ed25519.PublicKey:
-		algorithms = []string{"EdDSA"}
-	default:
-		return false
-	}
-	return key.Valid() && (key.Use == "" || key.Use == "sig") && (key.Algorithm == "" || slices.Contains(algorithms, key.Algorithm))
 }

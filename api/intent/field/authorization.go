@@ -134,7 +134,17 @@ func CheckAuthorizationPath(p string) string {
 	return ""
 }
 
+// maxPathTemplate is Envoy's limit of 256 characters, less room for the wildcard that a DENY rule appends.
+const maxPathTemplate = 250
+
 func checkPathTemplate(p string) string {
+	if len(p) > maxPathTemplate {
+		return fmt.Sprintf("a path with {*} or {**} must be at most %d characters, has %d", maxPathTemplate, len(p))
+	}
+	if strings.Contains(p, "//") { // Envoy would crash
+		return fmt.Sprintf("%q: a path with {*} or {**} must not contain //", Clip(p))
+	}
+
 	rest := false
 	for segment := range strings.SplitSeq(strings.TrimPrefix(p, "/"), "/") {
 		switch {

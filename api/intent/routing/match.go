@@ -3,6 +3,7 @@
 package routing
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 
@@ -76,9 +77,15 @@ func (m StringMatch) Validate(v *field.Violations) {
 	v.In("regex").Check(field.CheckRegexp(m.Regex))
 }
 
+// maxMethodLength limits the size of the regular expression that matches a list of methods.
+const maxMethodLength = 32
+
 func checkMethod(s string) string {
 	if s == "*" {
 		return "leave methods out to match every method"
+	}
+	if len(s) > maxMethodLength {
+		return fmt.Sprintf("must be at most %d characters, has %d", maxMethodLength, len(s))
 	}
 	return field.CheckToken(s)
 }

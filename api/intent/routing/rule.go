@@ -133,7 +133,7 @@ func (r *Version) Validate(v *field.Violations) {
 
 // Validate adds everything that is wrong with it.
 func (r *Retries) Validate(v *field.Violations) {
-	v.In("attempts").Check(field.CheckRange(r.Attempts, 0, 100))
+	v.In("attempts").Check(field.CheckRange(r.Attempts, 0, 10))
 	v.In("perTryTimeout").Check(field.CheckDuration(r.PerTryTimeout))
 	if r.Attempts == 0 && r.PerTryTimeout != "" {
 		v.In("perTryTimeout").Add("has no effect with 0 attempts")
@@ -222,12 +222,23 @@ func (h *HeaderChange) Validate(v *field.Violations) {
 		for _, name := range slices.Sorted(maps.Keys(m.headers)) {
 			at := v.In(m.field).In(name)
 			at.Check(field.CheckToken(name))
-			at.Check(field.CheckText(m.headers[name]))
+			at.Check(checkHeaderValue(name, m.headers[name]))
 		}
 	}
 	for i, name := range h.Remove {
 		v.In("remove").At(i).Check(field.CheckToken(name))
 	}
+}
+
+// checkHeaderValue checks the value of a header that a rule sets or adds.
+func checkHeaderValue(name, value string) string {
+	switch strings.ToLower(name) {
+	case "host": // Istio rewrites the authority instead
+		return field.CheckAuthority(value)
+	case "content-length", "transfer-encoding":
+		return "can't be changed, because it delimits the messages on a shared connection"
+	}
+	return field.CheckText(value)
 }
 
 // Validate adds everything that is wrong with it.

@@ -43,6 +43,9 @@ type ConsistentHash struct {
 	MinimumRingSize    uint64      `json:"minimumRingSize,omitempty"`
 }
 
+// maxRingSize limits the memory of a hash ring, which every proxy of a cluster builds for each port and subset.
+const maxRingSize = 16384
+
 // HTTPCookie is the cookie for a consistent hash. Proxies set it if it is
 // missing.
 type HTTPCookie struct {
@@ -151,12 +154,13 @@ func (l *LoadBalancing) Validate(v *field.Violations) {
 	if c := h.HTTPCookie; c != nil {
 		at.In("httpCookie").In("name").Check(field.CheckToken(c.Name))
 		at.In("httpCookie").In("ttl").Check(field.CheckDuration(c.TTL))
+		at.In("httpCookie").In("path").Check(field.CheckText(c.Path))
 		if c.Path != "" && !strings.HasPrefix(c.Path, "/") {
 			at.In("httpCookie").In("path").Add("must start with /")
 		}
 	}
-	if h.MinimumRingSize > 1<<23 {
-		at.In("minimumRingSize").Add("must be at most %d", 1<<23)
+	if h.MinimumRingSize > maxRingSize {
+		at.In("minimumRingSize").Add("must be at most %d", maxRingSize)
 	}
 }
 
@@ -172,6 +176,9 @@ func (c *CircuitBreaking) Validate(v *field.Violations) {
 	}
 	v.In("connectTimeout").Check(field.CheckDuration(c.ConnectTimeout))
 	v.In("interval").Check(field.CheckDuration(c.Interval))
+	if d, _ := time.ParseDuration(c.Interval); time.Millisecond <= d && d < time.Second {
+		v.In("interval").Add("must be at least 1s, because every proxy of a cluster runs this timer")
+	}
 	v.In("baseEjectionTime").Check(field.CheckDuration(c.BaseEjectionTime))
 }
 
