@@ -15,6 +15,7 @@ type pushOrder int
 
 const (
 	unordered             pushOrder = iota // neither refers to other types nor is referred to
+	orderFilters                           // policies on paths depend on them
 	orderPolicies                          // who may call the workloads
 	orderSidecars                          // which hosts the proxies know
 	orderDestinationRules                  // how hosts are called
@@ -24,6 +25,7 @@ const (
 )
 
 var pushOrders = [len(resource.Types)]pushOrder{
+	resource.EnvoyFilter:           orderFilters,
 	resource.PeerAuthentication:    orderPolicies,
 	resource.RequestAuthentication: orderPolicies,
 	resource.AuthorizationPolicy:   orderPolicies,
@@ -72,7 +74,7 @@ func (s *stream) canSend(sub *subscription, snap *snapshot.Snapshot) bool {
 	if sub.nonce == "" && s.awaitsSubscriptions(sub.order()) || sub.order() == orderRoutes && s.warmUp.isActive() {
 		return false
 	}
-	for earlier := range s.ordered(orderPolicies, sub.order()-1) {
+	for earlier := range s.ordered(orderFilters, sub.order()-1) {
 		if !s.isInPlace(earlier, snap) {
 			return false
 		}
@@ -104,11 +106,11 @@ func (s *stream) awaitsSubscriptions(before pushOrder) bool {
 		return false
 	}
 	var subscribed [len(resource.Types)]bool
-	for sub := range s.ordered(orderPolicies, before-1) {
+	for sub := range s.ordered(orderFilters, before-1) {
 		subscribed[sub.resourceType.ID] = true
 	}
 	for id, order := range pushOrders {
-		if orderPolicies <= order && order < before && !subscribed[id] {
+		if orderFilters <= order && order < before && !subscribed[id] {
 			return true
 		}
 	}

@@ -21,11 +21,13 @@ const (
 	destinationRules = "networking.istio.io/v1/DestinationRule"
 	policies         = "security.istio.io/v1/AuthorizationPolicy"
 	sidecars         = "networking.istio.io/v1/Sidecar"
+	envoyFilters     = "networking.istio.io/v1alpha3/EnvoyFilter"
 )
 
 // orderedTypes are the types that are sent in an order, by the type URL that istiod
 // uses.
 var orderedTypes = map[string]resource.TypeID{
+	envoyFilters: resource.EnvoyFilter,
 	"security.istio.io/v1/PeerAuthentication":    resource.PeerAuthentication,
 	"security.istio.io/v1/RequestAuthentication": resource.RequestAuthentication,
 	policies:         resource.AuthorizationPolicy,
@@ -144,6 +146,7 @@ func changeAllAndSync(t *testing.T, m *memoryStore, h *testServer, w *randomReso
 	w.routes["r-last"] = [3]string{"last.x", "v1", "g-last"}
 	w.sidecar = "s-last"
 	m.apply(t, append(w.operations(t, "a", "b"),
+		resourceOf(t, "networking.istio.io/v1alpha3", "EnvoyFilter", "f-last", `{}`, "a", "b"),
 		resourceOf(t, "security.istio.io/v1", "PeerAuthentication", "pa-last", `{}`, "a", "b"),
 		resourceOf(t, "security.istio.io/v1", "RequestAuthentication", "ra-last", `{}`, "a", "b"))...)
 	h.waitUntilBuilt(t)
@@ -329,7 +332,7 @@ func TestFirstResponsesInOrder(t *testing.T) {
 	c := h.connect(t, "a.example:15010")
 	order := []string{
 		"security.istio.io/v1/PeerAuthentication", "security.istio.io/v1/RequestAuthentication", policies,
-		sidecars, serviceEntries, destinationRules, gateways, virtualServices,
+		sidecars, serviceEntries, destinationRules, gateways, virtualServices, envoyFilters,
 	}
 	for i := range order {
 		c.Ask(order[len(order)-1-i])
@@ -338,7 +341,7 @@ func TestFirstResponsesInOrder(t *testing.T) {
 	for i := range order {
 		place[c.Next().TypeUrl] = i
 	}
-	for _, pair := range [][2]int{{0, 3}, {1, 3}, {2, 3}, {3, 5}, {5, 4}, {5, 6}, {4, 7}, {6, 7}} {
+	for _, pair := range [][2]int{{8, 2}, {0, 3}, {1, 3}, {2, 3}, {3, 5}, {5, 4}, {5, 6}, {4, 7}, {6, 7}} {
 		if place[order[pair[0]]] > place[order[pair[1]]] {
 			t.Errorf("%s was answered before %s", order[pair[1]], order[pair[0]])
 		}

@@ -27,9 +27,15 @@ func (s *stream) push(published bool) error {
 	s.updateWarmUp(snap)
 	s.releaseForRoutes(snap)
 	s.releaseForHosts(snap)
+	filters := s.subscriptionTo(resource.EnvoyFilter)
 	for _, sub := range s.subscriptions {
 		if err := s.pushType(sub, snap, &span); err != nil {
 			return err
+		}
+		if filters != nil && sub.order() == orderHosts { // see desiredFilters
+			if err := s.pushType(filters, snap, &span); err != nil {
+				return err
+			}
 		}
 	}
 	span.end()
@@ -96,7 +102,7 @@ func (s *stream) pushType(sub *subscription, snap *snapshot.Snapshot, span *push
 	// The resources that the response puts in use are recorded before it is sent: the end
 	// of a stream is often noticed late.
 	switch {
-	case sub.order() == orderPolicies:
+	case sub.order() == orderFilters, sub.order() == orderPolicies:
 		s.setUsedByRoutes(sub, next)
 	case sub.order() == orderRoutes:
 		s.openRemovalWindow(snap)
@@ -124,6 +130,8 @@ func (s *stream) pushType(sub *subscription, snap *snapshot.Snapshot, span *push
 func (s *stream) desired(sub *subscription, snap *snapshot.Snapshot) *snapshot.ResourceSet {
 	next := snap.XDSResources(sub.resourceType.ID)
 	switch sub.order() {
+	case orderFilters:
+		return s.desiredFilters(sub, snap)
 	case orderPolicies:
 		if s.hasExactly(snap) {
 			return next
@@ -133,6 +141,24 @@ func (s *stream) desired(sub *subscription, snap *snapshot.Snapshot) *snapshot.R
 		return next.RetainFrom(sub.inUse.all())
 	}
 	return next
+}
+
+// desiredFilters returns the EnvoyFilters that the client should have now. Filters that policies depend on
+// are added before the policies and removed after them. All other filters change after the hosts that they patch.
+func (s *stream) desiredFilters(sub *subscription, snap *snapshot.Snapshot) *snapshot.ResourceSet {
+	next := snap.XDSResources(resource.EnvoyFilter)
+	hosts := s.subscriptionTo(resource.ServiceEntry)
+	awaitsHosts := hosts != nil && hosts.sent != s.desired(hosts, snap)
+	if awaitsHosts && sub.sent != nil && !sub.rejected { // the hosts would wait forever for rejected filters
+		return sub.sent.RetainFrom(next)
+	}
+
+	policies := s.subscriptionTo(resource.AuthorizationPolicy)
+	hasCurrentPolicies := policies == nil || policies.isAcked() && policies.sent == snap.XDSResources(resource.AuthorizationPolicy)
+	if hasCurrentPolicies && !s.awaitsSubscriptions(orderEnd) {
+		return next
+	}
+	return next.RetainFrom(sub.usedByRoutes)
 }
 
 // hasExactly reports whether the client has exactly the snapshot's routes, hosts and

@@ -264,3 +264,29 @@ func TestRuleOutlivesItsHost(t *testing.T) {
 	s.acknowledge(serviceEntries)
 	s.expect("after the ACK", destinationRules+"[shop/two-rule]", serviceEntries+"[shop/two]")
 }
+
+// TestFilterOutlivesItsPolicy checks that a filter that policies depend on comes before them and goes
+// after them, while another filter changes between the hosts and the routes.
+func TestFilterOutlivesItsPolicy(t *testing.T) {
+	m := newStore(t)
+	s := newManualStream(t, startServer(t, m), envoyFilters, policies, serviceEntries, virtualServices)
+	s.expect("first responses", envoyFilters+"[]", policies+"[]", serviceEntries+"[]", virtualServices+"[]")
+
+	filter := func(name string) intent.Op {
+		return resourceOf(t, "networking.istio.io/v1alpha3", "EnvoyFilter", name, `{}`, "a")
+	}
+	paths := filter("paths")
+	paths.Object.IstioResourceSpec().Resource.Metadata.Labels = map[string]string{resource.PolicyFilterLabel: "true"}
+	m.apply(t, paths, filter("other"), resourceOf(t, "security.istio.io/v1", "AuthorizationPolicy", "p", `{}`, "a"), entry(t, "one", "a"), route(t, "r", "one.entry.example", "a"))
+	s.handleAndPush(request{})
+	s.expect("additions", envoyFilters+"[shop/paths]", policies+"[shop/p]", serviceEntries+"[shop/one]", envoyFilters+"[shop/other shop/paths]", virtualServices+"[shop/r]")
+	for url := range s.subs {
+		s.acknowledge(url)
+	}
+
+	m.apply(t, fleettest.RemoveOp(resourcePath("paths")), fleettest.RemoveOp(resourcePath("other")), fleettest.RemoveOp(resourcePath("p")))
+	s.handleAndPush(request{})
+	s.expect("removals", envoyFilters+"[shop/paths]", policies+"[]")
+	s.acknowledge(policies)
+	s.expect("after the ACK", envoyFilters+"[]")
+}

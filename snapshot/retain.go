@@ -28,6 +28,7 @@ import (
 //     they would be open without it. It always keeps a removed DENY policy.
 //   - Sidecar: it keeps the hosts that the older Sidecar for the same workloads named. It
 //     leaves out a new Sidecar, which could only hide hosts.
+//   - EnvoyFilter: it keeps removed objects with the [resource.PolicyFilterLabel].
 //   - Other types: it keeps nothing, because no object refers to them.
 //
 // If old is itself a result of s.RetainFrom, the result is old. The cost depends on the
@@ -64,6 +65,7 @@ var retainers = [resource.TypeCount]func(old, next *ResourceSet) []resource.Chan
 	resource.PeerAuthentication:    retainPolicies,
 	resource.RequestAuthentication: retainPolicies,
 	resource.AuthorizationPolicy:   retainPolicies,
+	resource.EnvoyFilter:           retainPolicyFilters,
 	resource.Sidecar:               retainSidecarHosts,
 }
 
@@ -75,6 +77,11 @@ func retainObjects(old, next *ResourceSet) (kept []resource.Change) {
 		}
 	}
 	return kept
+}
+
+// retainPolicyFilters keeps the removed EnvoyFilters that policies depend on.
+func retainPolicyFilters(old, next *ResourceSet) []resource.Change {
+	return slices.DeleteFunc(retainObjects(old, next), func(c resource.Change) bool { return c.New.Labels[resource.PolicyFilterLabel] == "" })
 }
 
 // retainPolicies keeps security objects that were removed from their workloads, unless

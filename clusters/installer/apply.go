@@ -220,22 +220,28 @@ func (a *application) add(o *unstructured.Unstructured, r Result, err error) err
 // byOrder groups objects of one kind, in the order in which a bundle lists the kinds. A group
 // may be empty.
 func byOrder(objects []*unstructured.Unstructured) [][]*unstructured.Unstructured {
-	order := func(o *unstructured.Unstructured) resource.TypeID {
-		kind := o.GroupVersionKind()
+	groups := make([][]*unstructured.Unstructured, stepOf(resource.TypeCount)+1)
+	for _, o := range objects {
+		kind, step := o.GroupVersionKind(), stepOf(resource.TypeCount)
 		switch t, ok := resource.TypeByGroupKind(kind.Group, kind.Kind); {
 		case !ok:
-			return resource.TypeCount
+		case isPolicyFilter(o):
+			step = stepOf(resource.Secret) - 1
 		case t.ID == resource.AuthorizationPolicy || t.ID == resource.RequestAuthentication:
-			return resource.Secret // a waypoint must have them as long as a service uses it
+			step = stepOf(resource.Secret) // a waypoint must have them as long as a service uses it
 		default:
-			return t.ID
+			step = stepOf(t.ID)
 		}
-	}
-	groups := make([][]*unstructured.Unstructured, resource.TypeCount+1)
-	for _, o := range objects {
-		groups[order(o)] = append(groups[order(o)], o)
+		groups[step] = append(groups[step], o)
 	}
 	return groups
+}
+
+// stepOf returns the index of a type's group in the result of byOrder. It leaves room for a group between two types.
+func stepOf(id resource.TypeID) int { return 2 * int(id) }
+
+func isPolicyFilter(o *unstructured.Unstructured) bool {
+	return o.GetKind() == "EnvoyFilter" && o.GetLabels()[resource.PolicyFilterLabel] != ""
 }
 
 // forEach calls f for all objects of a group at the same time, within limits. It sorts their
@@ -254,7 +260,7 @@ func (a *application) forEach(ctx context.Context, objects []*unstructured.Unstr
 
 // applyObjects applies the bundle, one kind after the other.
 func (a *application) applyObjects(ctx context.Context) error {
-	for id, group := range byOrder(a.bundle.Objects) {
+	for step, group := range byOrder(a.bundle.Objects) {
 		err := a.forEach(ctx, group, func(ctx context.Context, o *unstructured.Unstructured) error {
 			r, err := a.reconcileObject(ctx, o)
 			return a.add(o, r, err)
@@ -262,7 +268,7 @@ func (a *application) applyObjects(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if resource.TypeID(id) == resource.Secret && a.Agent != nil {
+		if step == stepOf(resource.Secret) && a.Agent != nil {
 			a.Agent.SecretsApplied(a.bundle)
 		}
 	}

@@ -14,19 +14,20 @@ import (
 func (a *application) deleteObjects(ctx context.Context, extraneous []*unstructured.Unstructured) error {
 	type place struct{ kind, namespace string }
 	incomplete := map[place]bool{}
-	for _, r := range a.results {
-		if r.Effect == Failed {
-			incomplete[place{r.Kind, r.Namespace}] = true
-		}
-	}
 	for _, group := range slices.Backward(byOrder(extraneous)) {
+		for _, r := range a.results {
+			if r.Effect == Failed {
+				incomplete[place{r.Kind, r.Namespace}] = true
+			}
+		}
 		if a.Agent != nil && slices.ContainsFunc(group, isSecret) {
 			a.Agent.AwaitIstiods(ctx)
 		}
 		err := a.forEach(ctx, group, func(ctx context.Context, o *unstructured.Unstructured) error {
 			var effect Effect
 			var err error
-			if incomplete[place{o.GetKind(), o.GetNamespace()}] {
+			mayProtectPolicies := isPolicyFilter(o) && incomplete[place{"AuthorizationPolicy", o.GetNamespace()}]
+			if mayProtectPolicies || incomplete[place{o.GetKind(), o.GetNamespace()}] {
 				err = errors.New("stays, although the bundle lacks it, until its possible replacements have been applied")
 			} else {
 				effect, err = a.deleteObject(ctx, o)

@@ -22,6 +22,10 @@ import (
 // DryRunAnnotation makes proxies record the verdict of an AuthorizationPolicy without enforcing it.
 const DryRunAnnotation = "istio.io/dry-run"
 
+// PolicyFilterLabel marks an EnvoyFilter that AuthorizationPolicies depend on. Such a filter is
+// delivered before the policies, and removed after them.
+const PolicyFilterLabel = "meshwright.io/policy-filter"
+
 // IntentsAnnotation holds the path of the intent or generator that owns an object. Only the objects of Meshwright have it.
 const IntentsAnnotation = "meshwright.io/intents"
 
