@@ -55,8 +55,8 @@ type IstioInstall struct {
 	Version       string `json:"version,omitempty"`
 	Revision      string `json:"revision,omitempty"`
 	RootNamespace string `json:"rootNamespace,omitempty"` // default istio-system
-	// PathNormalization is meshConfig.pathNormalization.normalization, "" for
-	// [DecodeAndMergeSlashes].
+	// PathNormalization is meshConfig.pathNormalization.normalization, or "" for the
+	// default of [ClusterSpec.PathNormalization].
 	PathNormalization string `json:"pathNormalization,omitempty"`
 }
 
@@ -73,12 +73,18 @@ func (i *IstioInstall) MinorRelease() (minor int, isStated bool) {
 	return minor, true
 }
 
-// DecodeAndMergeSlashes is the path normalization that Meshwright's values for Istio set.
+// DecodeAndMergeSlashes is the path normalization that waypoints need to enforce rules on paths.
 const DecodeAndMergeSlashes = "DECODE_AND_MERGE_SLASHES"
 
-// DecodesSlashes reports whether proxies take /a%2Fb and /a//b for /a/b.
-func (i *IstioInstall) DecodesSlashes() bool {
-	return i == nil || i.PathNormalization == "" || i.PathNormalization == DecodeAndMergeSlashes
+// PathNormalization returns the path normalization of the cluster's mesh, or "" for Istio's default.
+func (c *ClusterSpec) PathNormalization() string {
+	switch {
+	case c.Istio != nil && c.Istio.PathNormalization != "":
+		return c.Istio.PathNormalization
+	case c.DataPlane.HasZtunnel():
+		return DecodeAndMergeSlashes
+	}
+	return ""
 }
 
 // Gateway returns the cluster's first gateway with a role, or nil.

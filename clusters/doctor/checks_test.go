@@ -136,7 +136,10 @@ func TestFindings(t *testing.T) {
 		{"pods that are older than DNS capture", nil, func(f *facts) { f.caller.Pods[0].DNSCapture, f.service.Pods[0].DNSCapture = false, false }},
 		{"a slow DNS refresh", nil, func(f *facts) { f.mesh.DNSRefreshRate = "60s" }},
 		{"no path normalization", nil, func(f *facts) { f.mesh.PathNormalization = "" }},
-		{"the record's path normalization", func(i *intents) { i.server.Istio = &intent.IstioInstall{PathNormalization: "DEFAULT"} }, func(f *facts) { f.mesh.PathNormalization = "" }},
+		{"no path normalization for ambient pods", func(i *intents) { i.server.DataPlane = intent.Mixed }, func(f *facts) { f.mesh.PathNormalization = "" }},
+		{"the record's path normalization", func(i *intents) {
+			i.server.DataPlane, i.server.Istio = intent.Mixed, &intent.IstioInstall{PathNormalization: "DEFAULT"}
+		}, func(f *facts) { f.mesh.PathNormalization = "" }},
 		{"another root namespace", nil, func(f *facts) { f.mesh.RootNamespace = "mesh" }},
 		{"another cluster domain", nil, func(f *facts) { f.k.Istiods[0].ClusterDomain = "shop.internal" }},
 		{"no dual stack", func(i *intents) { i.server.IPFamilies = []intent.IPFamily{intent.IPv4, intent.IPv6} }, func(f *facts) { f.mesh.DualStack = true }},

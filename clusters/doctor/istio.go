@@ -27,6 +27,10 @@ func (n *needs) hasSidecars() bool {
 	return n.record.DataPlane.HasSidecars() || slices.ContainsFunc(n.apps, func(a placedApp) bool { return a.dataPlane.HasSidecars() })
 }
 
+func (n *needs) hasAmbientPods() bool {
+	return n.record.DataPlane.HasZtunnel() || slices.ContainsFunc(n.apps, func(a placedApp) bool { return a.dataPlane.HasZtunnel() })
+}
+
 // checkMesh checks the release and the mesh configuration of an istiod.
 func (e *checks) checkMesh(m intent.MeshFacts) {
 	stated, isStated := e.istio().MinorRelease()
@@ -44,9 +48,9 @@ func (e *checks) checkMesh(m intent.MeshFacts) {
 	if rate, err := time.ParseDuration(m.DNSRefreshRate); err == nil && rate > maxDNSRefreshRate {
 		e.add(response.LevelWarning, checkDNSRefreshRate, e.cluster, upgradeIstiod, "dnsRefreshRate is %s, so other clusters reach a new Service only after that time.", m.DNSRefreshRate)
 	}
-	if want, got := normalization(cmp.Or(e.istio().PathNormalization, intent.DecodeAndMergeSlashes)), normalization(m.PathNormalization); got != want {
-		e.add(errorIf(e.istio().DecodesSlashes()), checkPathNormalization, e.cluster, upgradeIstiodOrRecord,
-			"Path normalization is %s, and the policies are written for %s, so a call may get around the paths of an access point.", got, want)
+	if want, got := normalization(cmp.Or(e.istio().PathNormalization, intent.DecodeAndMergeSlashes)), normalization(m.PathNormalization); got != want && e.hasAmbientPods() {
+		e.add(errorIf(want == intent.DecodeAndMergeSlashes), checkPathNormalization, e.cluster, upgradeIstiodOrRecord,
+			"Path normalization is %s, and the policies of ambient pods are written for %s, so a call may get around the paths of an access point.", got, want)
 	}
 	if want := plan.RootNamespace(e.record); m.RootNamespace != want {
 		e.add(response.LevelError, checkRootNamespace, e.cluster, upgradeIstiodOrRecord,

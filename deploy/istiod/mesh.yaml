@@ -9,10 +9,6 @@ meshConfig:
       # Sidecars answer DNS queries for the hosts of ServiceEntries. No other name server knows
       # the global names, or the Kubernetes names of services in other clusters.
       ISTIO_META_DNS_CAPTURE: "true"
-  pathNormalization:
-    # Proxies decode %2F and merge slashes before they match a path. Otherwise /items/..%2Fadmin
-    # passes a policy that allows /items/*, and reaches an app that may decode it.
-    normalization: DECODE_AND_MERGE_SLASHES
 env:
   # Sidecars accept TLS from other trust domains below the same root CA, and leave the decision
   # to the policies, which name each client's trust domain. See "Trust domains" in docs/tasks/cluster.md.

@@ -50,10 +50,10 @@ func IstiodValues(name string, record *intent.ClusterSpec, source ConfigSource) 
 	values.set("global.network", record.Network)
 	values.set("global.proxy.clusterDomain", record.ClusterDomain)
 	values.set("meshConfig.trustDomain", record.TrustDomain)
+	values.set("meshConfig.pathNormalization.normalization", record.PathNormalization())
 	if istio := record.Istio; istio != nil {
 		values.set("revision", istio.Revision)
 		values.set("meshConfig.rootNamespace", istio.RootNamespace)
-		values.set("meshConfig.pathNormalization.normalization", istio.PathNormalization)
 	}
 	if isDualStack(record) {
 		// Without it, sidecars capture no call to the IPv6 address of a global name.

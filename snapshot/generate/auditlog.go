@@ -46,8 +46,7 @@ func auditLogPatch(filter, message, rbacFilter, line string) *networking.EnvoyFi
 			},
 		}})
 	}
-	value, err := structpb.NewStruct(object{"typed_config": object{
-		"@type": "type.googleapis.com/envoy.extensions.filters.network." + filter + ".v3." + message,
+	return inboundPatch(filter, message, object{
 		"access_log": []any{object{
 			"name":   "envoy.access_loggers.file",
 			"filter": object{"or_filter": object{"filters": rejections}},
@@ -57,7 +56,13 @@ func auditLogPatch(filter, message, rbacFilter, line string) *networking.EnvoyFi
 				"log_format": object{"text_format_source": object{"inline_string": line + "\n"}},
 			},
 		}},
-	}})
+	})
+}
+
+// inboundPatch merges fields into the configuration message of a network filter, in a sidecar's inbound listener.
+func inboundPatch(filter, message string, fields map[string]any) *networking.EnvoyFilter_EnvoyConfigObjectPatch {
+	fields["@type"] = "type.googleapis.com/envoy.extensions.filters.network." + filter + ".v3." + message
+	value, err := structpb.NewStruct(map[string]any{"typed_config": fields})
 	if err != nil {
 		panic(err) // it takes all these types
 	}

@@ -90,6 +90,7 @@ func addInbound(in *plan.Inbound, out output) {
 		addPeerAuthentication(in, out)
 	}
 	addRequestAuthentication(in, out)
+	addPathFilter(in, out)
 	addAuthorizationPolicies(in, out)
 	addAuditLog(in, out)
 	if in.Ingress != nil {

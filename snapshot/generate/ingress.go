@@ -197,6 +197,12 @@ func virtualHostRoutes(h *plan.VirtualHost, l *plan.Listener) []*networking.HTTP
 	if !h.IsPartial() {
 		return routes
 	}
+	if h.PathPrefix != "" { // /prefix/..%2Fadmin must not reach an app that decodes it
+		routes = slices.Insert(routes, 0, &networking.HTTPRoute{
+			Match:          []*networking.HTTPMatchRequest{{Uri: stringMatch(routing.StringMatch{Regex: ".*%(2[fF]|5[cC]).*"})}},
+			DirectResponse: &networking.HTTPDirectResponse{Status: 400},
+		})
+	}
 	for _, route := range routes {
 		if len(route.Match) == 0 {
 			route.Match = []*networking.HTTPMatchRequest{{}}

@@ -20,6 +20,7 @@ const (
 	roleDeny            naming.Role = "deny"
 	roleOpen            naming.Role = "open"  // for the open ports of the pods
 	roleAudit           naming.Role = "audit" // for dry runs of policies
+	rolePaths           naming.Role = "paths" // for the filter that rules on paths depend on
 	roleIPv4            naming.Role = "ipv4"
 	roleIPv6            naming.Role = "ipv6"
 	roleEgress          naming.Role = naming.Egress

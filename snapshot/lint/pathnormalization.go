@@ -5,12 +5,11 @@ import (
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
 // warnOfEncodedPaths warns of an access point whose paths a call can get around, on clusters whose
-// proxies don't decode slashes. The app gets the path as it was written, and may decode it.
+// waypoints don't decode slashes. The app gets the path as it was written, and may decode it.
 func (w *accessPointWarner) warnOfEncodedPaths(ap *plan.AccessPoint) {
 	if !w.spec.HasSidecar() || !w.spec.IsHTTP() || w.isGRPCOnly() || slices.Contains(ap.Spec.URL, "*") {
 		return
@@ -21,20 +20,17 @@ func (w *accessPointWarner) warnOfEncodedPaths(ap *plan.AccessPoint) {
 			break
 		}
 	}
-	if consequence == "" {
+	if consequence == "" || !w.state.MayUseAmbient() {
 		return
 	}
-	type encodingKey struct{}
-	clusters := state.SummarizeClusters(w.state, w.state.Placement(w.service.Path.Group(), w.spec.App), encodingKey{}, func(servers []*intent.Object) (out []intent.Path) {
-		for _, c := range servers {
-			if !c.ClusterSpec().Istio.DecodesSlashes() {
-				out = append(out, c.Path)
-			}
+	var clusters []intent.Path
+	for _, c := range w.state.RecordsOf(w.state.ServerClusters(w.service)) {
+		if c.ClusterSpec().PathNormalization() != intent.DecodeAndMergeSlashes && plan.ServedPlane(w.state, w.service, c).HasZtunnel() {
+			clusters = append(clusters, c.Path)
 		}
-		return out
-	})
+	}
 	if len(clusters) > 0 {
-		w.warn(ap.Path, "%s, because Istio does not decode slashes on %s: set meshConfig.pathNormalization to %s there, and remove istio.pathNormalization from the cluster's record",
+		w.warn(ap.Path, "%s, because Istio does not decode slashes on %s: for ambient pods, set istio.pathNormalization to %s in the cluster's record, and upgrade istiod with its new values",
 			consequence, w.state.DescribeClusters(clusters), intent.DecodeAndMergeSlashes)
 	}
 }

@@ -10,21 +10,25 @@ import (
 
 func TestEncodedPaths(t *testing.T) {
 	for _, c := range []struct {
+		plane         intent.DataPlane
 		normalization string
 		action        intent.Action
 		path, want    string
 	}{
-		{"", intent.Deny, "/admin", ""},
-		{"", intent.Allow, "/items/*", ""},
-		{"DECODE_AND_MERGE_SLASHES", intent.Deny, "/admin", ""},
-		{"DEFAULT", intent.Deny, "/admin", "calls to /%2Fadmin are not denied"},
-		{"MERGE_SLASHES", intent.Deny, "/items/private/*", "calls to /%2Fitems/private are not denied"},
-		{"MERGE_SLASHES", intent.Allow, "/items/*", "calls such as /items/..%2Fadmin are allowed"},
-		{"BASE", intent.Allow, "/items/{*}", "calls such as /items/..%2Fadmin are allowed"},
-		{"BASE", intent.Allow, "/items", ""},
-		{"BASE", intent.Deny, "/*", ""},
+		{intent.Sidecar, "", intent.Deny, "/admin", ""},
+		{intent.Sidecar, "NONE", intent.Allow, "/items/*", ""},
+		{intent.Ambient, "", intent.Deny, "/admin", ""},
+		{intent.Ambient, "", intent.Allow, "/items/*", ""},
+		{intent.Ambient, "DECODE_AND_MERGE_SLASHES", intent.Deny, "/admin", ""},
+		{intent.Ambient, "DEFAULT", intent.Deny, "/admin", "calls to /%2Fadmin are not denied"},
+		{intent.Ambient, "MERGE_SLASHES", intent.Deny, "/items/private/*", "calls to /%2Fitems/private are not denied"},
+		{intent.Ambient, "MERGE_SLASHES", intent.Allow, "/items/*", "calls such as /items/..%2Fadmin are allowed"},
+		{intent.Ambient, "BASE", intent.Allow, "/items/{*}", "calls such as /items/..%2Fadmin are allowed"},
+		{intent.Ambient, "BASE", intent.Allow, "/items", ""},
+		{intent.Ambient, "BASE", intent.Deny, "/*", ""},
 	} {
 		m, cluster := fleettest.Fleet(t, 2), fleettest.ClusterSpec(0)
+		cluster.DataPlane, cluster.Delivery = c.plane, intent.DeliverBundle
 		cluster.Istio = &intent.IstioInstall{PathNormalization: c.normalization}
 		m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(0), cluster))
 		point := &intent.AccessPointSpec{Action: c.action, URL: []string{c.path}, Access: []string{"PUT"}}

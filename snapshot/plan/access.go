@@ -79,7 +79,7 @@ func SidecarAccess(st *state.State, svc, cluster *intent.Object) *Unit {
 	}
 	if p = p.ofIntent(); p.IsInMesh && p.IsLocal {
 		u.Inbound.Pods, u.Inbound.Access = p.Pods, planAccess(p, newIngress(p, nil), nil)
-		u.Inbound.MutualTLS = planMutualTLS(p, nil)
+		u.Inbound.MutualTLS, u.Inbound.PathFilter = planMutualTLS(p, nil), planPathFilter(p, u.Inbound.Access)
 	}
 	return u
 }

@@ -4,9 +4,10 @@ package plan
 // Each of the service intents that describe a service has its own.
 type Inbound struct {
 	Pods          Pods
-	MutualTLS     *MutualTLS // nil if the service leaves it to the policies of others
-	Access        Access     // that the pods enforce
-	HasAuditLog   bool       // the sidecars log the calls that dry-run policies would refuse
+	MutualTLS     *MutualTLS  // nil if the service leaves it to the policies of others
+	Access        Access      // that the pods enforce
+	PathFilter    *PathFilter // nil if no rule depends on paths
+	HasAuditLog   bool        // the sidecars log the calls that dry-run policies would refuse
 	Ingress       *Ingress
 	NetworkPolicy *NetworkPolicy
 }
@@ -35,6 +36,7 @@ func planPodPolicies(p *service, in *Inbound, out *report) {
 	}
 	ingress := newIngress(p, nil)
 	in.MutualTLS, in.Access = planMutualTLS(p, out), planAccess(p, ingress, out)
+	in.PathFilter = planPathFilter(p, in.Access)
 	for i, policy := range in.Access.Policies {
 		in.HasAuditLog = in.HasAuditLog || policy.IsDryRun && logsAudit(p)
 		if policy.Kind == IngressPolicy {

@@ -92,7 +92,8 @@ func planIngressRoutes(p *service, out *report) *Ingress {
 		}
 	}
 	group := p.state.Get(p.intent.Path.Group()).GroupSpec()
-	x.AllowsGatewayAPI = group.GatewayAPI && p.clusterSpec.Delivery != intent.DeliverXDS && !x.IsMutual &&
+	isPrefixEnforced := p.spec.PathPrefix() == "" || p.canFilterPaths() || p.clusterSpec.PathNormalization() == intent.DecodeAndMergeSlashes
+	x.AllowsGatewayAPI = group.GatewayAPI && isPrefixEnforced && p.clusterSpec.Delivery != intent.DeliverXDS && !x.IsMutual &&
 		(x.VirtualHost == nil || !x.VirtualHost.Server.HasSeveralHosts) && !slices.ContainsFunc(x.Listeners, func(l Listener) bool { return l.IsClosed })
 	return x
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/snapshot/generate"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -151,6 +152,15 @@ func (a *arrival) decide(e *evaluation, policies []object, q request) (d decisio
 
 // authorize returns the outcome of the policies for a request.
 func (a *arrival) authorize(q request) response.Outcome {
+	normalization := a.eval.cluster.PathNormalization()
+	if a.eval.isHTTP && slices.ContainsFunc(a.policies, func(o object) bool { return generate.FiltersPaths(o.Config, a.eval.port) }) {
+		if encodedSlash.MatchString(q.path) {
+			return refused(response.CauseDenied, a.trace.service.Path, "Move the value into the query.", "the port has rules on paths, so it rejects encoded slashes with status 400")
+		}
+		normalization = "MERGE_SLASHES"
+	}
+	q = q.normalized(normalization)
+
 	d := a.decide(a.eval, a.policies, q)
 	o := a.explainDecision(&d, q)
 	for _, other := range ofType(slices.Concat(a.policies, a.doubtful), resource.AuthorizationPolicy) {

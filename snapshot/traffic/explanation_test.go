@@ -208,7 +208,7 @@ func FuzzRequest(f *testing.F) {
 	f.Add("/a/%2e%2E//b\\..?x=%zz", "/a/{*}/{**}")
 	f.Add("/v1/7", "/v1")
 	f.Fuzz(func(t *testing.T, target, pattern string) {
-		q := newRequest("GET", "/"+target).normalized(&intent.ClusterSpec{})
+		q := newRequest("GET", "/"+target).normalized(intent.DecodeAndMergeSlashes)
 		if strings.Contains(q.path+"/", "/../") || strings.Contains(q.path, "//") || !strings.HasPrefix(q.path, "/") {
 			t.Errorf("%q is normalized to %q", target, q.path)
 		}

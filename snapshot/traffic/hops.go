@@ -57,7 +57,7 @@ func (t *trace) followCall(s *graphBuilder) response.Hop {
 		d.name.Outcome = unlessUnevaluated(d.name.Outcome, d.unevaluated)
 		return t.conclude(d.name)
 	}
-	q := t.request.normalized(clusterSpec(s.state, t.cluster))
+	q := t.request.normalized(clusterSpec(s.state, t.cluster).PathNormalization())
 	var results []response.Hop
 	for i := range d.routes {
 		applies := q.matchRoute(d.routes[i].Match)
@@ -340,7 +340,7 @@ func (t *trace) arrive(d *departure, share *plan.CallShare, to response.Destinat
 		if server != t.cluster && share.TLSMode == intent.TLSMutual && !s.state.MayUseAmbient() {
 			q.serverName = d.table.ServerName(share, t.port.Port)
 		}
-		seen = append(seen, q.normalized(clusterSpec(s.state, server)))
+		seen = append(seen, q)
 	}
 	id := identity{trustDomain: clusterSpec(t.latest, t.cluster).TrustDomain, namespace: t.app.namespace, account: t.app.account}
 	to.Hops = append(to.Hops, t.enterPods(d, server, share.TLSMode, id, seen)...)

@@ -53,13 +53,14 @@ func (q request) String() string {
 var (
 	percentEscape   = regexp.MustCompile(`%[[:xdigit:]]{2}`)
 	unreservedText  = regexp.MustCompile(`^[\w.~-]$`)
+	encodedSlash    = regexp.MustCompile(`(?i)%2f|%5c`)
 	repeatedSlashes = regexp.MustCompile(`//+`)
 )
 
-// normalized returns the request as the proxies of a cluster match and forward it.
-func (q request) normalized(cluster *intent.ClusterSpec) request {
-	decodesSlashes := cluster.Istio.DecodesSlashes()
-	if q.path == "" || !decodesSlashes && cluster.Istio.PathNormalization == "NONE" {
+// normalized returns the request as proxies with one of Istio's path normalizations match and forward it.
+func (q request) normalized(normalization string) request {
+	decodesSlashes := normalization == intent.DecodeAndMergeSlashes
+	if q.path == "" || normalization == "NONE" {
 		return q
 	}
 	q.path = percentEscape.ReplaceAllStringFunc(q.path, func(escape string) string {
@@ -70,7 +71,7 @@ func (q request) normalized(cluster *intent.ClusterSpec) request {
 		return escape
 	})
 	q.path = removeDotSegments(strings.ReplaceAll(q.path, `\`, "/"))
-	if decodesSlashes || cluster.Istio.PathNormalization == "MERGE_SLASHES" {
+	if decodesSlashes || normalization == "MERGE_SLASHES" {
 		q.path = repeatedSlashes.ReplaceAllString(q.path, "/")
 	}
 	return q

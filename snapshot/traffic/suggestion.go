@@ -103,10 +103,11 @@ func (t *trace) missingObjects() []*intent.Object {
 		return t.newExternalService()
 	}
 	spec, client := t.service.ServiceSpec(), t.app.clientIn(st, t.service)
-	q := t.request.normalized(clusterSpec(t.latest, t.cluster))
+	q := t.request.normalized(clusterSpec(t.latest, t.cluster).PathNormalization())
 	if t.unlisted != nil {
 		q = *t.unlisted
 	}
+	q = q.normalized("MERGE_SLASHES") // as the path filter does
 	point := &intent.AccessPointSpec{Action: intent.Allow, Access: []string{"*"}, URL: []string{"*"}}
 	if q.path != "" && spec.HasSidecar() {
 		point.Access, point.URL = []string{q.method}, []string{q.path}
@@ -119,6 +120,8 @@ func (t *trace) missingObjects() []*intent.Object {
 	case strings.ContainsAny(q.path, "*{}"): // an access point would take it for a pattern
 		return nil
 	case client != nil && st.IsInherited(client.Path): // it takes no access points
+		return nil
+	case encodedSlash.MatchString(q.path): // the access point would make the service reject it
 		return nil
 	case client != nil && cause == response.CauseNoAccessPoint && st.RestrictsClient(client):
 		return []*intent.Object{newObject(st, client.Path+"/access-points", pointName, point)}

@@ -81,7 +81,6 @@ func (s *site) breakPrerequisites(t *testing.T) {
 	for _, f := range []fault{
 		istiodFault("Error ConfigSource", "meshConfig.configSources=null"),
 		istiodFault("Error DNSCapture", "meshConfig.defaultConfig.proxyMetadata=null"),
-		istiodFault("Error PathNormalization", "meshConfig.pathNormalization=null"),
 		istiodFault("Error TrustDomain", "meshConfig.trustDomain=other.example"),
 		istiodFault("Warning DNSRefreshRate", "meshConfig.dnsRefreshRate=null"),
 		gatewayFault("Error Gateway", "service.type=None"),

@@ -59,8 +59,11 @@ func withHash(words []string, r Role, owner string) string {
 
 // Copy returns the name of an intent's own copy of a generated object. It has the words of the
 // original, and another hash.
-func Copy(original string, p intent.Path) string {
-	return original[:len(original)-hashLength] + Hash(original+"\x00"+string(p))
+func Copy(original string, p intent.Path) string { return Variant(original, string(p)) }
+
+// Variant returns a name with the words of the original, and a hash that also depends on key.
+func Variant(original, key string) string {
+	return original[:len(original)-hashLength] + Hash(original+"\x00"+key)
 }
 
 // joinWords joins words with dashes to at most room characters. If they are too

@@ -1,0 +1,57 @@
+package generate
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+
+	networking "istio.io/api/networking/v1alpha3"
+
+	"github.com/meshwright/meshwright/snapshot/internal/naming"
+	"github.com/meshwright/meshwright/snapshot/plan"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// passthroughChain is Istio's inbound filter chain for HTTP on the ports that no Service leads to.
+const passthroughChain = "virtualInbound-catchall-http"
+
+// addPathFilter adds the EnvoyFilter for a [plan.PathFilter]. Istio's own setting applies to the whole mesh.
+//
+// The name depends on the pods and ports, so a filter is replaced rather than changed. The old filter
+// can then stay as long as the old policies do.
+func addPathFilter(in *plan.Inbound, out output) {
+	if in.PathFilter == nil {
+		return
+	}
+	spec := &networking.EnvoyFilter{WorkloadSelector: &networking.WorkloadSelector{Labels: in.Pods.Labels}}
+	otherChains := ""
+	for _, text := range in.PathFilter.Ports {
+		port, _ := strconv.Atoi(text) // the plan has formatted it
+		spec.ConfigPatches = append(spec.ConfigPatches, pathPatch(port, ""))
+		otherChains = passthroughChain // a port has its own chain only while a Service selects the pod
+	}
+	spec.ConfigPatches = append(spec.ConfigPatches, pathPatch(0, otherChains))
+
+	name := naming.Variant(out.name(rolePaths), fmt.Sprint(in.Pods.Labels, in.PathFilter.Ports))
+	out.addNamed(resource.EnvoyFilter, in.Pods.Namespace, name, spec).Labels[resource.PolicyFilterLabel] = "true"
+}
+
+// pathPatch patches the inbound HTTP filter chains with a port and a name. Zero values match all chains.
+func pathPatch(port int, chain string) *networking.EnvoyFilter_EnvoyConfigObjectPatch {
+	patch := inboundPatch("http_connection_manager", "HttpConnectionManager", map[string]any{
+		"normalize_path": true, "merge_slashes": true, "path_with_escaped_slashes_action": "REJECT_REQUEST",
+	})
+	listener := patch.Match.GetListener()
+	listener.PortNumber, listener.FilterChain.Name = uint32(port), chain
+	return patch
+}
+
+// FiltersPaths reports whether a generated object is the path filter for a port of its pods.
+func FiltersPaths(c *resource.Config, port int) bool {
+	spec, _ := c.Spec.(*networking.EnvoyFilter)
+	return c.Labels[resource.PolicyFilterLabel] != "" && slices.ContainsFunc(spec.GetConfigPatches(), func(p *networking.EnvoyFilter_EnvoyConfigObjectPatch) bool {
+		listener := p.Match.GetListener()
+		return listener.FilterChain.Name == "" && cmp.Or(int(listener.PortNumber), port) == port
+	})
+}
