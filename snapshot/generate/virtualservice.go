@@ -16,7 +16,7 @@ import (
 
 // addVirtualServices adds the routes for sidecars. Each caller namespace has a VirtualService for
 // the global name and the alias, which only that namespace sees. Where the service runs, its
-// namespace has one for the Kubernetes name, which all namespaces see.
+// namespace has one for the Kubernetes name, which all namespaces that may call it see.
 func addVirtualServices(s *plan.Service, out output) {
 	role := roleMain
 	if len(s.RoutingRules) == 0 && !s.IsLocal {
@@ -35,7 +35,7 @@ func addVirtualServices(s *plan.Service, out output) {
 }
 
 func virtualService(t *plan.RouteTable) *networking.VirtualService {
-	spec := &networking.VirtualService{Hosts: t.Hosts, Http: httpRoutes(t.HTTP)}
+	spec := &networking.VirtualService{Hosts: t.Hosts, ExportTo: t.ExportTo, Http: httpRoutes(t.HTTP)}
 	for _, r := range t.Connections {
 		if len(r.ServerNames) > 0 {
 			match := &networking.TLSMatchAttributes{Port: uint32(r.Port), SniHosts: r.ServerNames, SourceNamespace: r.SourceNamespace}
@@ -187,9 +187,19 @@ func httpHeaders(h *routing.Headers) *networking.Headers {
 		if c == nil {
 			return nil
 		}
-		return &networking.Headers_HeaderOperations{Set: maps.Clone(c.Set), Add: maps.Clone(c.Add), Remove: slices.Clone(c.Remove)}
+		return &networking.Headers_HeaderOperations{Set: escapeHeaderValues(c.Set), Add: escapeHeaderValues(c.Add), Remove: slices.Clone(c.Remove)}
 	}
 	return &networking.Headers{Request: change(h.Request), Response: change(h.Response)}
+}
+
+// escapeHeaderValues makes header values literal. Envoy reads %NAME% as a variable, and rejects
+// the whole route table if it does not know the name.
+func escapeHeaderValues(headers map[string]string) map[string]string {
+	escaped := maps.Clone(headers)
+	for name, value := range headers {
+		escaped[name] = strings.ReplaceAll(value, "%", "%%")
+	}
+	return escaped
 }
 
 func corsPolicy(c *routing.CORS) *networking.CorsPolicy {

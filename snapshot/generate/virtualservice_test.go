@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
 	networking "istio.io/api/networking/v1alpha3"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -100,4 +101,50 @@ func (f *generatedFleet) hasEndpoint(cluster intent.Path, namespace, host string
 		}
 	}
 	return false
+}
+
+// TestExports checks which namespaces see the routes of the Kubernetes name. All namespaces must see
+// its DestinationRule, which has the TLS mode and the subsets that gateways use.
+func TestExports(t *testing.T) {
+	const host = "catalog.shop.svc.cluster.local"
+	for _, c := range []struct {
+		service, cidrs string
+		want           []string
+	}{
+		{"", "", []string{"office", "shop"}},
+		{`"authorization":"open",`, "", nil},
+		{`"authorization":"audit",`, "", nil},
+		{"", `"10.0.0.0/8"`, nil},
+	} {
+		got := map[string][]string{}
+		for _, config := range generateCatalog(t, "", c.service, map[string]string{
+			"/routing-rules/r": `"timeout":"1s"`,
+			"/clients/d":       `"app":"web","appLabel":"app=d","namespaces":["office"],"cidrs":[` + c.cidrs + `]`,
+		}) {
+			if spec, ok := config.Spec.(*networking.VirtualService); ok && spec.Hosts[0] == host {
+				got["routes"] = spec.ExportTo
+			}
+			if spec, ok := config.Spec.(*networking.DestinationRule); ok && spec.Host == host {
+				got["rule"] = spec.ExportTo
+			}
+		}
+		if diff := cmp.Diff(map[string][]string{"routes": c.want, "rule": nil}, got); diff != "" {
+			t.Errorf("%s%s: exports (-want +got):\n%s", c.service, c.cidrs, diff)
+		}
+	}
+}
+
+func TestHeaderValuesAreLiteral(t *testing.T) {
+	var got []string
+	rule := map[string]string{"/routing-rules/r": `"headers":{"request":{"add":{"a":"5%"}},"response":{"set":{"link":"</caf%C3%A9.css>"}}}`}
+	for _, config := range generateCatalog(t, `"gatewayApi":true,`, `"externalSupport":true,`, rule) {
+		if spec, ok := config.Spec.(*networking.VirtualService); ok {
+			headers := spec.Http[0].Headers
+			got = append(got, config.Namespace+" "+headers.Request.Add["a"]+" "+headers.Response.Set["link"])
+		}
+	}
+	const escaped = " 5%% </caf%%C3%%A9.css>"
+	if diff := cmp.Diff([]string{"edge" + escaped, "office" + escaped, "shop" + escaped}, got); diff != "" {
+		t.Errorf("values (-want +got):\n%s", diff)
+	}
 }

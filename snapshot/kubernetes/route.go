@@ -263,7 +263,7 @@ func (t *Translation) headerFilters(h *routing.Headers) (request, response *gate
 }
 
 // headerFilter translates changes of headers. The API allows one change for each
-// header, and does not define Envoy's % variables.
+// header, and has no way to escape a %, which Istio passes to Envoy as the start of a variable.
 func (t *Translation) headerFilter(h *routing.HeaderChange) *gatewayv1.HTTPHeaderFilter {
 	if h == nil || len(h.Set)+len(h.Add)+len(h.Remove) == 0 {
 		return nil

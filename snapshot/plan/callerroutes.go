@@ -178,16 +178,16 @@ func (r *CallerRoutes) GatewayPorts() map[intent.Path]int {
 	return out
 }
 
-// OfOthers returns the routes of calls by the name OwnHost from namespaces without clients. They
-// reach only the instances on their own cluster.
-func (r *CallerRoutes) OfOthers(port intent.ServicePort) []CallRoute {
+// OfOthers returns the routes of calls by the name OwnHost from a namespace without clients, which may be "".
+// They reach only the instances on their own cluster.
+func (r *CallerRoutes) OfOthers(namespace string, port intent.ServicePort) []CallRoute {
 	switch p := r.plan; {
 	case !p.IsLocal:
 		return nil
 	case p.Ambient.IsServed():
 		return r.waypointRoutes(Caller{}, port)
 	default:
-		return readRoutes(p, p.Routes, Caller{}, p.KubernetesHost, []Endpoint{p.localEndpoint()}, port)
+		return readRoutes(p, p.Routes, Caller{Namespace: namespace}, p.KubernetesHost, []Endpoint{p.localEndpoint()}, port)
 	}
 }
 
@@ -289,7 +289,7 @@ func readRoutes(p *service, t *RouteTable, caller Caller, host string, servers [
 		return append(out, route)
 	}
 	switch {
-	case t == nil:
+	case t == nil, len(t.ExportTo) > 0 && !slices.Contains(t.ExportTo, caller.Namespace):
 	case port.Protocol.IsHTTP():
 		for _, r := range t.HTTP {
 			match, canMatch := r.matchesOf(caller, port.Port)

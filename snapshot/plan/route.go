@@ -15,6 +15,7 @@ import (
 // A RouteTable says where the calls to some hosts go. The first route that matches a call applies.
 type RouteTable struct {
 	Hosts       []string
+	ExportTo    []string // limits a table that several namespaces share to these; empty means no limit
 	HTTP        []HTTPRoute
 	Connections []ConnectionRoute
 }
@@ -64,7 +65,7 @@ func entryRoutes(p *service, e *Entry, out *report) *RouteTable {
 	return routeTable(p, hosts, []callerLocation{caller}, out)
 }
 
-// kubernetesHostRoutes returns the routes that all sidecars have for the Kubernetes name where
+// kubernetesHostRoutes returns the routes that sidecars have for the Kubernetes name where
 // the service runs. There are none if no routing rule applies and all calls stay on this cluster.
 func kubernetesHostRoutes(p *service, out *report) *RouteTable {
 	if p.isLeftOut(state.RoutingPart) {
@@ -82,7 +83,27 @@ func kubernetesHostRoutes(p *service, out *report) *RouteTable {
 		// TLS is routed by its server name only, and callers may use a shorter one.
 		hosts = append(hosts, p.Name+"."+p.Namespace+".svc", p.Name+"."+p.Namespace)
 	}
-	return routeTable(p, hosts, from, out)
+	t := routeTable(p, hosts, from, out)
+	if t != nil {
+		t.ExportTo = admittedNamespaces(p)
+	}
+	return t
+}
+
+// admittedNamespaces returns the namespaces of the service and of its clients on this cluster.
+// It returns nil if the intents may admit callers from other namespaces, too.
+func admittedNamespaces(p *service) []string {
+	isOpen := slices.ContainsFunc(p.intents, func(o *intent.Object) bool { return !intent.RestrictsCallers(o) })
+	hasAddresses := slices.ContainsFunc(p.clients, func(c Client) bool { return len(c.Spec.CIDRs) > 0 })
+	if isOpen || hasAddresses || !p.spec.HasSidecar() || p.inRootNamespace() {
+		return nil
+	}
+
+	namespaces := []string{p.Namespace}
+	for _, c := range p.Callers {
+		namespaces = append(namespaces, c.Namespace)
+	}
+	return sorted.Unique(namespaces)
 }
 
 // routeTable returns the routes for hosts, or nil when there is nothing to route. The last

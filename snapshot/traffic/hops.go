@@ -100,7 +100,7 @@ func (t *trace) depart(s *graphBuilder) (d departure) {
 	d.table, d.routes = r, r.OfCaller(who, port)
 	if who.Client == "" && isLocal {
 		if len(d.routes) == 0 {
-			host, d.routes = r.OwnHost, r.OfOthers(port)
+			host, d.routes = r.OwnHost, r.OfOthers(who.Namespace, port)
 		}
 		if isAmbient && r.Service.HasSidecar() && !plan.ServedPlane(s.state, service, record).HasZtunnel() { // ztunnel has no routing rules
 			host, d.routes = r.OwnHost, callDirectly(intent.TLSMutual)

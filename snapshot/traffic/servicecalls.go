@@ -220,7 +220,7 @@ func (c *serviceCalls) addOthers(ports []intent.ServicePort) {
 		}
 		r := c.from(cluster)
 		for _, port := range ports {
-			routes := r.OfOthers(port)
+			routes := r.OfOthers("", port)
 			way := c.newWay(r, routes, port, cluster, caller{}.identityOn(c.state, cluster), plan.Caller{})
 			if mayBePossible(&way) {
 				c.addRawRoutes(&way, r, pods{cluster: cluster}, r.OwnHost, routes)

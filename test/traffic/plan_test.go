@@ -208,11 +208,11 @@ func planCallsByName(t *testing.T, way *response.Way, like plannedCall) (out []*
 
 // findWay returns the name by which a pod calls a service, and its way in the graph. Without a way
 // the calls must be refused. isPlanned is false if the graph describes the pod only as one of the
-// workloads in a client's namespace, whose routes may be others. byName asks for the calls by per-cluster names.
+// workloads in the namespace of a client or of the service, whose routes may be others. byName asks for the calls by per-cluster names.
 func findWay(graph *response.Traffic, pod *mesh.Pod, service string, port int, byName bool) (host string, way *response.Way, isPlanned bool) {
 	global, local := service+".plan.mesh.internal", service+".plan.svc.cluster.local"
 	ways := map[string]*response.Way{} // by app or kind of node, and identity
-	sharesNamespace, hasAnyAccount, admitsOthers := false, false, false
+	sharesNamespace, hasAnyAccount, admitsOthers := pod.Namespace == "plan", false, false
 	for _, call := range graph.Calls {
 		for i, w := range call.Ways {
 			if call.Port != port || call.Intent.Name() != service || strings.HasPrefix(call.Host, response.AnyInstance) != byName {
