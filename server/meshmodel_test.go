@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	networking "istio.io/api/networking/v1alpha3"
+
+	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
 // configuration is the configuration that an istiod has: decoded resources by
@@ -115,10 +117,7 @@ type routeTarget struct {
 
 // routeTargets returns the destinations of a VirtualService.
 func routeTargets(name string, v *networking.VirtualService) (out []routeTarget) {
-	all := []string{"*"}
-	if len(v.ExportTo) > 0 {
-		all = []string{namespaceOf(name)} // "." is all that is made
-	}
+	all := resource.VisibleNamespaces(namespaceOf(name), v.ExportTo)
 	add := func(sources []string, to *networking.Destination) {
 		if len(sources) == 0 || slices.Contains(sources, "") {
 			sources = all

@@ -129,7 +129,7 @@ func TestExternalTokens(t *testing.T) {
 		service = *o
 	}
 	spec := *service.ServiceSpec()
-	spec.JWT = []intent.JWTRule{{Issuer: "https://two.example", JWKSURI: "https://two.example/keys"}, {Issuer: "one", JWKS: `{"keys":[{}]}`}}
+	spec.JWT = []intent.JWTRule{{Issuer: "https://two.example", JWKSURI: "https://two.example/keys"}, {Issuer: "one", JWKS: `{"keys":[{"kty":"OKP","crv":"Ed25519","x":"11qYAYKxCrfVS_7TyWQHOg7hcvPapiMlrwIaaPcHURo"}]}`}}
 	service.Spec = &spec
 	st = fleettest.MustTransact(t, st, fleettest.Epoch, intent.Op{Method: intent.Put, Path: service.Path, Object: &service})
 	resources, problems := clusterObjects(st, st.Get("/v2/cluster-providers/edge/clusters/a"))
