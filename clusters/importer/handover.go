@@ -68,9 +68,7 @@ func (h *HandOver) checkStep(ctx context.Context, step []Item, sample proxySampl
 	if err := h.checkIstiods(ctx, step); err != nil {
 		return err
 	}
-	// Envoy's configuration names the objects that it comes from, and an intent gives its objects other names.
-	isRenamed := slices.ContainsFunc(step, func(i Item) bool { return i.delivered.GetName() != i.Object.GetName() })
-	if err := sample.compare(ctx, h.Istiods, isRenamed); err != nil {
+	if err := sample.compare(ctx, h.Istiods); err != nil {
 		return fmt.Errorf("after the deletion of %s and %d other objects, %w: if another change in the cluster caused that, run the command again", Name(step[0].Object), len(step)-1, err)
 	}
 	return nil
@@ -127,7 +125,7 @@ func (h *HandOver) checkIstiods(ctx context.Context, items []Item) error {
 			has[objectKey{group, o.Kind, o.Metadata.Namespace, o.Metadata.Name}] = o
 		}
 		for _, item := range items {
-			if err := h.checkCopy(item.Object, has[keyOf(item.delivered)]); err != nil {
+			if err := h.checkCopy(item.Object, has[keyOf(item.Object)]); err != nil {
 				return fmt.Errorf("istiod at %s %w", i.Address, err)
 			}
 		}

@@ -50,8 +50,6 @@ type Item struct {
 	Reason   string      // why it is left or refused, or a remark on one that is taken
 	Intent   intent.Path // the Istio resource that it becomes, or "" for none
 	IsXDS    bool        // istiod gets it over xDS, and nobody needs the API server's copy
-
-	delivered *unstructured.Unstructured // its replacement in the bundle, or nil; an intent may give it another name
 }
 
 // Plan has the decision for each object, in the order of their kinds and names.
@@ -60,11 +58,9 @@ type Plan []Item
 // NewPlan plans the import of objects. It changes nothing.
 func NewPlan(objects []unstructured.Unstructured, cluster Cluster) Plan {
 	delivered := map[objectKey]*unstructured.Unstructured{}
-	generated := map[objectKey][]*unstructured.Unstructured{} // by kind and namespace
 	for i := range cluster.Bundle {
 		o := &cluster.Bundle[i]
 		delivered[keyOf(o)] = o
-		generated[keyOf(o).withoutName()] = append(generated[keyOf(o).withoutName()], o)
 	}
 	var plan Plan
 	missingHosts, parents := cluster.findMissingHosts(objects), routeParents(objects)
@@ -75,9 +71,6 @@ func NewPlan(objects []unstructured.Unstructured, cluster Cluster) Plan {
 		if reader := cluster.findReader(item.Object, parents); item.IsXDS && reader != "" {
 			item.IsXDS = false
 			item.addRemark("it stays in the API server too, " + reader)
-		}
-		if item.Decision == Take && !isNamedByOthers[key.kind] {
-			cluster.findGenerated(&item, generated[key.withoutName()])
 		}
 		if first[key] == nil {
 			first[key] = &objects[i]
@@ -112,8 +105,6 @@ func keyOf(o *unstructured.Unstructured) objectKey {
 	kind := o.GroupVersionKind()
 	return objectKey{kind.Group, kind.Kind, o.GetNamespace(), o.GetName()}
 }
-
-func (k objectKey) withoutName() objectKey { return objectKey{k.group, k.kind, k.namespace, ""} }
 
 func typeOf(o *unstructured.Unstructured) (*resource.Type, bool) {
 	kind := o.GroupVersionKind()
@@ -162,7 +153,7 @@ func (c *Cluster) plan(o, delivered *unstructured.Unstructured) Item {
 	origin := originOf(delivered)
 	switch {
 	case c.isSame(t, o, delivered):
-		item.Decision, item.Intent, item.delivered = Taken, origin, delivered
+		item.Decision, item.Intent = Taken, origin
 	case origin == item.Intent:
 		item.Decision = Update
 	default:
@@ -176,7 +167,7 @@ func (c *Cluster) plan(o, delivered *unstructured.Unstructured) Item {
 // If the two differ, nobody but the user knows which one the cluster has.
 func (c *Cluster) rejectRepeated(item *Item, first *unstructured.Unstructured) {
 	t, _ := typeOf(item.Object)
-	item.Intent, item.IsXDS, item.delivered = "", false, nil
+	item.Intent, item.IsXDS = "", false
 	item.Decision, item.Reason = Leave, "it is given twice"
 	if !c.isSame(t, item.Object, first) {
 		item.Decision, item.Reason = Refuse, "another object of this name is given before it: remove one of them"
@@ -186,21 +177,6 @@ func (c *Cluster) rejectRepeated(item *Item, first *unstructured.Unstructured) {
 // originOf returns the intent that owns a delivered object.
 func originOf(delivered *unstructured.Unstructured) intent.Path {
 	return intent.Path(delivered.GetAnnotations()[resource.IntentsAnnotation])
-}
-
-// isNamedByOthers has the kinds whose names matter, because other objects refer to them. Of VirtualServices
-// that is true only for delegates, and no generated one is the same as a delegate.
-var isNamedByOthers = map[string]bool{"Gateway": true, "WorkloadEntry": true}
-
-// findGenerated finds an object of another name that means the same, and which an intent generates.
-func (c *Cluster) findGenerated(item *Item, generated []*unstructured.Unstructured) {
-	t, _ := typeOf(item.Object)
-	for _, o := range generated {
-		if strings.HasPrefix(o.GetName(), intent.GeneratedPrefix) && c.isSame(t, item.Object, o) {
-			item.Decision, item.Intent, item.delivered = Taken, originOf(o), o
-			return
-		}
-	}
 }
 
 // managers are the marks of programs that recreate deleted objects.

@@ -40,16 +40,13 @@ func TestPlan(t *testing.T) {
 ---
 {apiVersion: networking.istio.io/v1, kind: DestinationRule, metadata: {name: changed, namespace: shop, annotations: {meshwright.io/intents: `+group+`/traffic-group-intents/shop/istio-resources/destinationrule-changed}}, spec: {host: old}}
 ---
-{apiVersion: networking.istio.io/v1, kind: DestinationRule, metadata: {name: other, namespace: shop, annotations: {meshwright.io/intents: /v2/other}}, spec: {host: other}}
----
-{apiVersion: security.istio.io/v1, kind: PeerAuthentication, metadata: {name: mw-a, namespace: shop, annotations: {meshwright.io/intents: "/v2/projects/p/composite-apps/a/v1/deployment-intent-groups/g"}}, spec: {mtls: {mode: STRICT}}}`)
+{apiVersion: networking.istio.io/v1, kind: DestinationRule, metadata: {name: other, namespace: shop, annotations: {meshwright.io/intents: /v2/other}}, spec: {host: other}}`)
 	long := strings.Repeat("long-", 20)
 	for name, c := range map[string]struct{ object, decision, reason, intent string }{
 		"new":       {`{apiVersion: networking.istio.io/v1alpha3, kind: VirtualService, metadata: {name: a.b, namespace: shop}}`, "take", "", "shop/virtualservice-a.b"},
 		"same":      {`{apiVersion: networking.istio.io/v1beta1, kind: DestinationRule, metadata: {name: same, namespace: shop}, spec: {host: reviews}}`, "taken", "", "shop/destinationrule-same"},
 		"changed":   {`{apiVersion: networking.istio.io/v1, kind: DestinationRule, metadata: {name: changed, namespace: shop}, spec: {host: new}}`, "update", "", "shop/destinationrule-changed"},
 		"clash":     {`{apiVersion: networking.istio.io/v1, kind: DestinationRule, metadata: {name: other, namespace: shop}, spec: {host: mine}}`, "refuse", "the cluster gets another object of this name from /v2/other: delete or rename one of them", ""},
-		"intent":    {`{apiVersion: security.istio.io/v1beta1, kind: PeerAuthentication, metadata: {name: mine, namespace: shop}, spec: {mtls: {mode: STRICT}}}`, "taken", "", "/v2/projects/p/composite-apps/a/v1/deployment-intent-groups/g"},
 		"long name": {`{apiVersion: networking.istio.io/v1, kind: Sidecar, metadata: {name: ` + long + `, namespace: shop}}`, "take", "", "shop/sidecar-long-long-long-long-long-long-long-lon-15f75dc1521de01b"},
 		"Helm":      {`{apiVersion: security.istio.io/v1, kind: PeerAuthentication, metadata: {name: a, namespace: shop, annotations: {meta.helm.sh/release-name: web}}}`, "take", "take it out of the Helm release web too, or it comes back", "shop/peerauthentication-a"},
 		"Argo CD":   {`{apiVersion: security.istio.io/v1, kind: PeerAuthentication, metadata: {name: a, namespace: shop, annotations: {argocd.argoproj.io/tracking-id: "web:x/y:shop/a"}}}`, "take", "take it out of the Argo CD application web too, or it comes back", "shop/peerauthentication-a"},
@@ -65,7 +62,7 @@ func TestPlan(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			item := NewPlan(parseObjects(t, c.object), cluster)[0]
 			want := c.intent
-			if want != "" && !strings.HasPrefix(want, "/") {
+			if want != "" {
 				want = group + "/traffic-group-intents/" + strings.Replace(want, "/", "/istio-resources/", 1)
 			}
 			if diff := cmp.Diff([]string{c.decision, c.reason, want}, []string{string(item.Decision), item.Reason, string(item.Intent)}); diff != "" {

@@ -62,16 +62,16 @@ func isAmbiguous(p istiod.Proxy, all []istiod.Proxy) bool {
 	return matches > 1
 }
 
-// compare returns an error if a proxy has lost a resource since the sample was read, or, unless mayDiffer is
-// set, if one has changed. New resources don't count, because services come and go meanwhile.
-func (s proxySample) compare(ctx context.Context, istiods *istiod.Reader, mayDiffer bool) error {
+// compare returns an error if a proxy has lost a resource since the sample was read, or if one has changed.
+// New resources don't count, because services come and go meanwhile.
+func (s proxySample) compare(ctx context.Context, istiods *istiod.Reader) error {
 	for proxy, before := range s {
 		after, err := istiods.ReadProxyConfig(ctx, proxy)
 		if err != nil {
 			return err
 		}
 		for _, name := range slices.Sorted(maps.Keys(before)) {
-			if hash, has := after[name]; after != nil && (!has || hash != before[name] && !mayDiffer) {
+			if hash, has := after[name]; after != nil && (!has || hash != before[name]) {
 				return fmt.Errorf("the %s of proxy %s has changed", name, proxy.ID)
 			}
 		}

@@ -2,12 +2,9 @@ package importer
 
 import (
 	"encoding/json"
-	"fmt"
-	"strings"
 
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
-	networking "istio.io/api/networking/v1alpha3"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -40,25 +37,5 @@ func decodeSpec(t *resource.Type, namespace, clusterDomain string, text json.Raw
 		return nil
 	}
 	resource.CompleteHosts(spec, namespace, clusterDomain)
-	namePorts(spec)
 	return spec
-}
-
-// namePorts gives the ports of a ServiceEntry the names that generated ones have. Proxies never
-// learn the names. Only WorkloadEntries that the ServiceEntry selects may refer to them.
-func namePorts(spec proto.Message) {
-	entry, ok := spec.(*networking.ServiceEntry)
-	if !ok || entry.WorkloadSelector != nil {
-		return
-	}
-	for _, port := range entry.Ports {
-		name := fmt.Sprintf("%s-%d", strings.ToLower(port.Protocol), port.Number)
-		for _, endpoint := range entry.Endpoints {
-			if number, isNamed := endpoint.Ports[port.Name]; isNamed && name != port.Name {
-				delete(endpoint.Ports, port.Name)
-				endpoint.Ports[name] = number
-			}
-		}
-		port.Name = name
-	}
 }

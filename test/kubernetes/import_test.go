@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -16,8 +15,6 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
-	"google.golang.org/protobuf/encoding/prototext"
-	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/testing/protocmp"
 
 	"github.com/meshwright/meshwright/internal/testing/testfile"
@@ -192,64 +189,6 @@ func TestImport(t *testing.T) {
 	}
 	close(callers.stop)
 	callers.wg.Wait()
-	checkProposal(t, node, c, i, cluster)
-}
-
-// checkProposal has intents take the place of the objects of a service, and checks that istiod makes the
-// same of both.
-func checkProposal(t *testing.T, node *meshwright.Node, c *Cluster, i *istiod.Istiod, cluster string) {
-	t.Helper()
-	c.Kubectl(t, "", "create", "namespace", "shop")
-	c.Kubectl(t, testfile.Read(t, "testdata/service.yaml"), "apply", "-f", "-")
-	wait.Until(t, "istiod to have the service", func() error {
-		if i.Object(t, "AuthorizationPolicy", "shop", "reviews-readers") == nil {
-			return errors.New("it lacks an object")
-		}
-		return nil
-	})
-	waitForProxies(t, c, i)
-	before := answersWithoutNames(t, i)
-	intents := filepath.Join(t.TempDir(), "intents.yaml")
-	flags := []string{"--kubeconfig", c.Kubeconfig}
-	node.Run(t, "", append([]string{"import", cluster, "--intents", intents}, flags...)...)
-	node.Run(t, "", "apply", "-f", intents)
-	backup := filepath.Join(t.TempDir(), "backup.yaml")
-	out := node.Run(t, "", append([]string{"import", "hand-over", cluster, "--istiod", i.MonitoringURL(), "--backup", backup}, flags...)...)
-	if n := strings.Count(out, " shop/"); n != 8 {
-		t.Errorf("%d objects of the service are handed over, want 8:\n%s", n, out)
-	}
-	if i.Object(t, "AuthorizationPolicy", "shop", "reviews-readers") != nil {
-		t.Error("istiod still has an object that intents replace")
-	}
-	waitForProxies(t, c, i)
-	if diff := cmp.Diff(before, answersWithoutNames(t, i)); diff != "" {
-		t.Errorf("istiod makes something else of the intents (-objects +intents):\n%s", diff)
-	}
-}
-
-// answersWithoutNames returns an istiod's configuration for the sidecars of a service and of its client, as
-// text without the names of Istio objects.
-func answersWithoutNames(t *testing.T, i *istiod.Istiod) map[string]string {
-	t.Helper()
-	out := map[string]string{}
-	names := regexp.MustCompile(`(destination-rule/|virtual-service/|-policy\[)[a-z0-9-]+`)
-	workloads := regexp.MustCompile(`"[a-z0-9-]+;shop;[a-z0-9-]+;`) // telemetry names them after the ServiceEntry
-	add := func(name string, m proto.Message) {
-		out[name] = workloads.ReplaceAllString(names.ReplaceAllString(prototext.Format(m), "$1"), "")
-	}
-	for name, address := range map[string]string{"reviews": "10.0.0.8", "web": "10.0.0.7"} {
-		config := proxy.Read(t, i.XDSAddr(), proxy.Node{Name: name + "-1", Namespace: "shop", IP: address, Labels: map[string]string{"app": name}})
-		for key, m := range config.Clusters {
-			add(name+" cluster "+key, m)
-		}
-		for key, m := range config.Listeners {
-			add(name+" listener "+key, m)
-		}
-		for key, m := range config.Routes {
-			add(name+" routes "+key, m)
-		}
-	}
-	return out
 }
 
 // waitForImport waits until an istiod uses a number of Meshwright's objects.

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"os"
 	"slices"
 	"strings"
 
@@ -58,7 +57,6 @@ func newImport(conn *cli.Connection) *cobra.Command {
 	}
 	cli.AddInputFlags(cmd, &files)
 	kubernetes.addTo(cmd)
-	cmd.Flags().StringVar(&i.intents, "intents", "", "Write intents to this `file` for objects that they would generate all the same, and leave these objects out. Apply the file instead.")
 	cmd.Flags().BoolVar(&i.dryRun, "dry-run", false, "Change nothing, and show the decision for each object.")
 	cli.AddConfirmFlag(cmd.Flags(), &i.confirm)
 	cli.AddOutputFlag(cmd, &i.format, "The output format of the decisions.")
@@ -73,7 +71,6 @@ type importCommand struct {
 	confirm     string
 	format      cli.Format
 	dryRun      bool
-	intents     string // file
 
 	cluster importer.Cluster
 	objects []unstructured.Unstructured
@@ -106,9 +103,6 @@ func (i *importCommand) open(cmd *cobra.Command, conn *cli.Connection, cluster s
 
 // run stores the objects that the plan takes, and prints the decision for each.
 func (i *importCommand) run(ctx context.Context) error {
-	if err := i.propose(); err != nil {
-		return err
-	}
 	var items []*importer.Item
 	for n := range i.plan {
 		if d := i.plan[n].Decision; d == importer.Take || d == importer.Update {
@@ -119,37 +113,6 @@ func (i *importCommand) run(ctx context.Context) error {
 		return err
 	}
 	return i.print()
-}
-
-// propose writes the intents that say the same as some of the objects, or says that there are any.
-func (i *importCommand) propose() error {
-	suggestions := i.cluster.Suggest(i.plan)
-	var intents []document.Object
-	isProposed := map[*unstructured.Unstructured]bool{}
-	for _, p := range suggestions {
-		for _, o := range p.Objects {
-			isProposed[o] = true
-		}
-		for _, d := range p.Intents {
-			intents = append(intents, document.Object{Path: d.Path, Metadata: d.Metadata, Spec: d.Spec, State: d.State})
-		}
-	}
-	if i.intents == "" {
-		if len(intents) > 0 {
-			fmt.Fprintf(i.stderr, "%d of the objects say the same as %d intents: --intents FILE writes them.\n", len(isProposed), len(intents))
-		}
-		return nil
-	}
-	for n := range i.plan {
-		if item := &i.plan[n]; isProposed[item.Object] {
-			item.Decision, item.Reason, item.Intent = importer.Leave, "intents in "+i.intents+" say the same", ""
-		}
-	}
-	text, err := document.Marshal(intents)
-	if err != nil {
-		return err
-	}
-	return os.WriteFile(i.intents, text, 0o644)
 }
 
 // store stores the items, and their group if it is absent. It leaves out each item that the server rejects.
