@@ -8,25 +8,25 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// The lines of the audit log. A caller without mutual TLS has the identity "-".
-const (
-	auditLine     = "[%START_TIME%] meshwright audit: would refuse %DOWNSTREAM_PEER_URI_SAN% from %DOWNSTREAM_REMOTE_ADDRESS_WITHOUT_PORT% at port %DOWNSTREAM_LOCAL_PORT%"
-	httpAuditLine = auditLine + ": %REQ(:METHOD)% %REQ(:PATH)%"
-)
+// auditLine returns the format of the audit log, which `meshwright init` parses. A caller without mutual TLS has the identity "-".
+func auditLine(in *plan.Inbound) string {
+	return "[%START_TIME%] meshwright audit: would refuse %DOWNSTREAM_PEER_URI_SAN% from %DOWNSTREAM_REMOTE_ADDRESS_WITHOUT_PORT%" +
+		" to " + in.Pods.Namespace + "/" + in.AuditedApp + " at port %DOWNSTREAM_LOCAL_PORT%"
+}
 
 // addAuditLog gives the sidecars of the pods an access log for the calls that dry-run policies would
 // refuse. By itself Envoy only counts these calls, and its debug log has every other call, too.
 //
 // A Telemetry can't do this: a workload has only one, and its format is a setting of the mesh.
 func addAuditLog(in *plan.Inbound, out output) {
-	if !in.HasAuditLog {
+	if in.AuditedApp == "" {
 		return
 	}
 	out.add(resource.EnvoyFilter, in.Pods.Namespace, roleAudit, &networking.EnvoyFilter{
 		WorkloadSelector: &networking.WorkloadSelector{Labels: in.Pods.Labels},
 		ConfigPatches: []*networking.EnvoyFilter_EnvoyConfigObjectPatch{
-			auditLogPatch("http_connection_manager", "HttpConnectionManager", "envoy.filters.http.rbac", httpAuditLine),
-			auditLogPatch("tcp_proxy", "TcpProxy", "envoy.filters.network.rbac", auditLine),
+			auditLogPatch("http_connection_manager", "HttpConnectionManager", "envoy.filters.http.rbac", auditLine(in)+": %REQ(:METHOD)% %REQ(:PATH)%"),
+			auditLogPatch("tcp_proxy", "TcpProxy", "envoy.filters.network.rbac", auditLine(in)),
 		},
 	})
 }

@@ -7,7 +7,7 @@ type Inbound struct {
 	MutualTLS     *MutualTLS  // nil if the service leaves it to the policies of others
 	Access        Access      // that the pods enforce
 	PathFilter    *PathFilter // nil if no rule depends on paths
-	HasAuditLog   bool        // the sidecars log the calls that dry-run policies would refuse
+	AuditedApp    string      // if set, the sidecars log the calls that dry-run policies would refuse, under this name
 	Ingress       *Ingress
 	NetworkPolicy *NetworkPolicy
 }
@@ -38,7 +38,9 @@ func planPodPolicies(p *service, in *Inbound, out *report) {
 	in.MutualTLS, in.Access = planMutualTLS(p, out), planAccess(p, ingress, out)
 	in.PathFilter = planPathFilter(p, in.Access)
 	for i, policy := range in.Access.Policies {
-		in.HasAuditLog = in.HasAuditLog || policy.IsDryRun && logsAudit(p)
+		if policy.IsDryRun && logsAudit(p) {
+			in.AuditedApp = p.spec.App
+		}
 		if policy.Kind == IngressPolicy {
 			in.Access.Policies[i].Origins = ingress.Others
 		}
