@@ -106,6 +106,10 @@ func serviceRule(s *plan.Service) *networking.DestinationRule {
 	if pool := policy.ConnectionPool; s.EastWestGateway != nil && s.IsHTTP && s.IdleTimeout != "" && pool.Tcp.IdleTimeout.AsDuration() < DefaultIdleTimeout {
 		httpSettings(pool).IdleTimeout, pool.Tcp.IdleTimeout = pool.Tcp.IdleTimeout, nil
 	}
+	// An audit must not break calls to pods that have no sidecar yet, so Istio's auto mTLS keeps deciding for each pod.
+	if s.IsAudited && s.TLSMode == intent.TLSMutual {
+		policy.Tls = nil
+	}
 
 	rule := &networking.DestinationRule{Host: s.KubernetesHost, TrafficPolicy: policy}
 	for _, subset := range s.Subsets {

@@ -28,6 +28,7 @@ type Service struct {
 	IsInMesh   bool
 	IsHeadless bool
 	IsHTTP     bool // it has an HTTP port
+	IsAudited  bool // all of its service intents are audited
 
 	AdmitsAddresses bool // a service of its pods on this cluster has a client with cidrs
 
@@ -181,6 +182,7 @@ func describeService(st *state.State, svc, cluster *intent.Object) *service {
 		IsLocal: p.runsOn(cluster.Path), IsInMesh: spec.IsInMesh(), IsHeadless: spec.Headless, IsHTTP: spec.IsHTTP(),
 		HasHTTP2Keepalive: ReleaseOf(cluster) >= 31,
 	}
+	p.IsAudited = !slices.ContainsFunc(services, func(in *intent.Object) bool { return !in.ServiceSpec().IsAudited() })
 	p.KubernetesHost = p.Name + "." + p.Namespace + ".svc." + p.clusterSpec.ClusterDomain
 	if t := spec.TrafficPolicy; t != nil {
 		p.LoadBalancing, p.CircuitBreaking = t.LoadBalancing, t.CircuitBreaking

@@ -1,6 +1,7 @@
 package traffic
 
 import (
+	"errors"
 	"fmt"
 	"net/http"
 	"slices"
@@ -66,6 +67,25 @@ func TestAudit(t *testing.T) {
 
 	m.Apply(t, service("clients"))
 	expectCases(t, enforced)
+}
+
+// TestAuditWithoutSidecar checks that an audit does not make callers send mutual TLS to a pod that can't accept it.
+func TestAuditWithoutSidecar(t *testing.T) {
+	t.Parallel()
+	m := mesh.Shared(t)
+	a := m.Cluster(t, "a")
+	a.Service(t, "stock")
+	a.Pod(t, mesh.PodConfig{App: "stock", NoSidecar: true})
+	web := a.Pod(t, mesh.PodConfig{App: "web"})
+
+	m.Apply(t, groupDoc("", "stock a")+serviceDoc("stock", "stock", "port: 8080, protocol: HTTP, authorization: audit"))
+	awaitRarely(t, "the caller to use the service's DestinationRule", func() error {
+		if !strings.Contains(web.Admin(t, "config_dump?resource=dynamic_active_clusters"), mesh.Expand(t, "/namespaces/${NS}/destination-rule/")) {
+			return errors.New("no cluster refers to it")
+		}
+		return nil
+	})
+	expectCases(t, []callCase{{web, "GET http://stock.${NS}.svc.cluster.local:8080", http.StatusOK}})
 }
 
 // auditLines returns the lines of a pod's audit log, each without the words between identity and port.
