@@ -33,12 +33,16 @@ type servicePort struct {
 	TargetPort                  intstr.IntOrString
 }
 
-// protocol returns the protocol that Istio reads from the port, or "" if it has to guess.
-func (p servicePort) protocol() intent.Protocol {
-	name := strings.ToUpper(cmp.Or(p.AppProtocol, p.Name))
+// PortProtocol returns the protocol that Istio reads from a Service's port, or "" if it has to guess.
+func PortProtocol(portName, appProtocol string) intent.Protocol {
+	name := strings.ToUpper(cmp.Or(appProtocol, portName))
 	switch {
 	case name == "KUBERNETES.IO/H2C":
 		return "HTTP2"
+	case name == "KUBERNETES.IO/WS":
+		return "HTTP"
+	case name == "KUBERNETES.IO/WSS":
+		return "HTTPS"
 	case strings.HasPrefix(name, "GRPC-WEB"):
 		return "GRPC-WEB"
 	}
@@ -101,7 +105,7 @@ func (t *workloadTally) facts(nodeAddresses []string) intent.WorkloadFacts {
 		if port.Protocol != "TCP" {
 			continue
 		}
-		p := intent.PortFacts{Port: port.Port, Protocol: port.protocol(), TargetPorts: []int{int(port.TargetPort.IntVal)}}
+		p := intent.PortFacts{Port: port.Port, Protocol: PortProtocol(port.Name, port.AppProtocol), TargetPorts: []int{int(port.TargetPort.IntVal)}}
 		if name := port.TargetPort.StrVal; name != "" {
 			p.TargetPorts = distinct(t.numbersOfTarget[name])
 		}

@@ -11,7 +11,7 @@ import (
 // readManifests reads Kubernetes objects, and says on stderr which files are skipped.
 func readManifests(cmd *cobra.Command, in input.Input) ([]unstructured.Unstructured, error) {
 	in.Stdin = cmd.InOrStdin()
-	objects, omissions, err := input.ReadManifests(in)
+	objects, omissions, err := input.ReadManifests(in, "default")
 	if err != nil {
 		return nil, cli.Usagef("%w", err)
 	}

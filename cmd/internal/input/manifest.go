@@ -14,8 +14,8 @@ import (
 )
 
 // ReadManifests reads the Kubernetes objects of an input. It takes
-// lists apart. An object without a namespace gets the one that kubectl would give it.
-func ReadManifests(in Input) ([]unstructured.Unstructured, []Omission, error) {
+// lists apart. An object without a namespace gets defaultNamespace.
+func ReadManifests(in Input, defaultNamespace string) ([]unstructured.Unstructured, []Omission, error) {
 	files, omissions, err := in.read(manifestKey)
 	if err != nil {
 		return nil, nil, err
@@ -34,6 +34,9 @@ func ReadManifests(in Input) ([]unstructured.Unstructured, []Omission, error) {
 				errs = append(errs, fmt.Errorf("%s: %w", place, err))
 				continue
 			}
+			if object.GetNamespace() == "" {
+				object.SetNamespace(defaultNamespace)
+			}
 			out = append(out, object)
 		}
 	}
@@ -51,9 +54,6 @@ func readManifest(node *yaml.Node) (out unstructured.Unstructured, err error) {
 	}
 	if err := out.UnmarshalJSON(text); err != nil || out.GetName() == "" || out.GetAPIVersion() == "" {
 		return out, errors.New("is no Kubernetes object: it must have apiVersion, kind and metadata.name")
-	}
-	if out.GetNamespace() == "" {
-		out.SetNamespace("default")
 	}
 	return out, nil
 }

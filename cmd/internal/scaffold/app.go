@@ -1,0 +1,150 @@
+package scaffold
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/labels"
+)
+
+// app is a set of pods that share their policies and their identity.
+type app struct {
+	name, account string
+	labels        labels.Set
+	services      []*service
+	statefulPods  int // the replicas of its StatefulSets
+	allowsPeers   bool
+}
+
+func (a *app) spec() object {
+	if len(a.labels) == 0 {
+		return object{"serviceAccount": a.account}
+	}
+	selector := object{}
+	for key, value := range a.labels {
+		selector[key] = value
+	}
+	return object{"labels": selector, "serviceAccount": a.account}
+}
+
+// addApp adds an app for workloads that have the same service account. It makes the name valid and unique.
+func (g *group) addApp(name string, selector labels.Set, workloads ...*workload) {
+	name = strings.TrimRight(fmt.Sprintf("%.60s", name), "-.")
+	a := &app{name: name, account: workloads[0].account(), labels: selector}
+	for n := 2; g.apps[a.name] != nil; n++ {
+		a.name = fmt.Sprintf("%s-%d", name, n)
+	}
+	g.apps[a.name] = a
+
+	for _, w := range workloads {
+		w.app = a
+		if w.kind == "StatefulSet" {
+			a.statefulPods += max(1, w.Replicas)
+		}
+	}
+}
+
+// addServices adds the Services and their apps. Policies apply to pods, so Services that share pods must share an app.
+// The widest Service comes first and defines the app.
+func (g *group) addServices(m *manifests) {
+	selected := map[*corev1.Service][]*workload{}
+	for _, s := range m.services {
+		selected[s] = m.selectedBy(s)
+	}
+	slices.SortFunc(m.services, func(a, b *corev1.Service) int {
+		return cmp.Or(len(selected[b])-len(selected[a]), len(stableLabels(a.Spec.Selector))-len(stableLabels(b.Spec.Selector)), cmp.Compare(a.Name, b.Name))
+	})
+
+	widest := map[*app]*corev1.Service{}
+	for _, source := range m.services {
+		workloads := selected[source]
+		if reason := reasonToSkip(source, workloads); reason != "" {
+			g.todos.add("Service %s was skipped, because %s.", source.Name, reason)
+			continue
+		}
+		if workloads[0].app == nil {
+			g.addApp(strings.TrimSuffix(source.Name, "-headless"), stableLabels(source.Spec.Selector), workloads...)
+			widest[workloads[0].app] = source
+		}
+
+		a, s := workloads[0].app, newService(source, workloads)
+		if len(workloads) < len(selected[widest[a]]) {
+			s.todos.add("Clients of this service can also reach its ports on all pods of Service %s, because they are one app.", widest[a].Name)
+		}
+		a.services = append(a.services, s)
+	}
+}
+
+// reasonToSkip returns why no document can describe a Service that selects the workloads, or "".
+func reasonToSkip(s *corev1.Service, workloads []*workload) string {
+	switch {
+	case s.Spec.Type == corev1.ServiceTypeExternalName:
+		return "it is an alias. An ExternalService can describe " + s.Spec.ExternalName
+	case len(stableLabels(s.Spec.Selector)) == 0:
+		return "it has no selector that identifies an app"
+	case !slices.ContainsFunc(s.Spec.Ports, isTCP):
+		return "it has no TCP port"
+	case len(workloads) == 0:
+		return "it selects no workload in the manifests. If an operator creates or labels its pods, include the pods"
+	case slices.ContainsFunc(workloads, (*workload).skipsInjection):
+		return "it selects pods without a sidecar"
+	case slices.ContainsFunc(workloads, func(w *workload) bool { return w.account() != workloads[0].account() }):
+		return "its pods use several service accounts"
+	case slices.ContainsFunc(workloads, func(w *workload) bool { return w.app != workloads[0].app }):
+		return "it selects the pods of several apps"
+	}
+	return ""
+}
+
+// addCallers adds apps for the workloads that have no service.
+func (g *group) addCallers(workloads []*workload) {
+	for _, w := range workloads {
+		isCovered := slices.ContainsFunc(g.appsWithAccount(w.account()), func(a *app) bool { return w.hasLabels(a.labels) })
+		switch {
+		case isCovered:
+		case w.skipsInjection():
+			g.todos.add("%s %s was skipped, because its pods have no sidecar.", w.kind, w.name)
+		default:
+			g.addApp(w.name, w.ownLabels(), w)
+			if len(w.containerPorts()) > 0 {
+				g.todos.add("No service protects the ports of app %s. If it is a version of another app, merge the two and keep their common labels.", w.app.name)
+			}
+		}
+	}
+}
+
+func (g *group) appsWithAccount(account string) (apps []*app) {
+	for _, a := range g.apps {
+		if a.account == account {
+			apps = append(apps, a)
+		}
+	}
+	return apps
+}
+
+// hasOwnAccount reports whether the pods of an app may call each other by default.
+func (g *group) hasOwnAccount(a *app) bool {
+	return a.account != "default" && len(g.appsWithAccount(a.account)) == 1
+}
+
+// addPeers keeps replication working for StatefulSets without a service account of their own. The audit log
+// is not enough for this, because it shows a TCP connection only when the connection ends.
+func (g *group) addPeers() {
+	for _, a := range g.apps {
+		if g.hasOwnAccount(a) || a.statefulPods == 0 || len(a.services) == 0 {
+			continue
+		}
+
+		// Charts give a primary and its replicas one account. The default account implies no such relation.
+		hasSibling := a.account != "default" && slices.ContainsFunc(g.appsWithAccount(a.account), func(other *app) bool { return other != a && other.statefulPods > 0 })
+		if a.statefulPods > 1 || hasSibling {
+			a.allowsPeers = true
+			a.services[0].todos.add("peers: allow admits every pod with service account %s. Check that no unrelated app uses it.", a.account)
+		} else {
+			a.services[0].todos.add("If replicas with service account %s connect to these pods, set peers: allow.", a.account)
+		}
+	}
+}

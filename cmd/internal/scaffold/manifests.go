@@ -1,0 +1,149 @@
+package scaffold
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
+)
+
+// manifests contains the Services and workloads of one namespace.
+type manifests struct {
+	namespace string // "" if it is unknown
+	services  []*corev1.Service
+	workloads []*workload // controllers before pods
+}
+
+// workload is a pod or a controller of pods. Its exported fields are those that the specs of controllers have in common.
+type workload struct {
+	Replicas int                    `json:"replicas"`
+	Selector metav1.LabelSelector   `json:"selector"`
+	Template corev1.PodTemplateSpec `json:"template"`
+
+	kind, name string
+	app        *app // nil until the workload is assigned
+}
+
+// decodeManifests decodes the objects of a namespace. If namespace is empty, the objects must agree on one.
+func decodeManifests(objects []unstructured.Unstructured, namespace string) (*manifests, error) {
+	m := &manifests{namespace: namespace}
+	var pods []*workload
+	for _, o := range objects {
+		isElsewhere := o.GetNamespace() != "" && o.GetNamespace() != cmp.Or(m.namespace, o.GetNamespace())
+		if isElsewhere && namespace != "" || isRedundant(&o) {
+			continue
+		}
+
+		var err error
+		w := &workload{kind: o.GetKind(), name: o.GetName()}
+		switch o.GroupVersionKind().GroupKind().String() {
+		case "Service":
+			s := &corev1.Service{}
+			m.services, err = append(m.services, s), decodeField(&o, s)
+		case "Pod":
+			pods, err = append(pods, w), decodeField(&o, &w.Template)
+		case "Deployment.apps", "StatefulSet.apps", "DaemonSet.apps", "ReplicaSet.apps", "Job.batch", "Rollout.argoproj.io":
+			m.workloads, err = append(m.workloads, w), decodeField(&o, w, "spec")
+		case "CronJob.batch":
+			m.workloads, err = append(m.workloads, w), decodeField(&o, w, "spec", "jobTemplate", "spec")
+		default:
+			continue
+		}
+		if err != nil {
+			return nil, fmt.Errorf("%s %q: %w", o.GetKind(), o.GetName(), err)
+		}
+		if isElsewhere {
+			return nil, fmt.Errorf("the manifests contain the namespaces %q and %q: choose one with --namespace", m.namespace, o.GetNamespace())
+		}
+		m.namespace = cmp.Or(m.namespace, o.GetNamespace())
+	}
+
+	m.workloads = append(m.workloads, pods...)
+	if len(m.workloads) == 0 {
+		return nil, errors.New("no workloads found in the namespace: include its Deployments, StatefulSets or pods")
+	}
+	return m, nil
+}
+
+// isRedundant reports whether an object is one revision or one run of another workload.
+func isRedundant(o *unstructured.Unstructured) bool {
+	owner := metav1.GetControllerOf(o)
+	return owner != nil && slices.Contains([]string{"Deployment", "Rollout", "CronJob", "Job"}, owner.Kind)
+}
+
+func decodeField(o *unstructured.Unstructured, into any, path ...string) error {
+	value, _, err := unstructured.NestedFieldNoCopy(o.Object, path...)
+	if err != nil {
+		return err
+	}
+	text, err := json.Marshal(value)
+	if err != nil {
+		return err
+	}
+	return json.Unmarshal(text, into)
+}
+
+// selectedBy returns the workloads that serve a Service, in any version. Jobs often share their labels, but serve nothing.
+func (m *manifests) selectedBy(s *corev1.Service) (selected []*workload) {
+	selector := stableLabels(s.Spec.Selector)
+	for _, w := range m.workloads {
+		isJob := w.kind == "Job" || w.kind == "CronJob"
+		if !isJob && w.hasLabels(selector) {
+			selected = append(selected, w)
+		}
+	}
+	return selected
+}
+
+// volatileLabels differ between the versions, replicas or runs of one app.
+var volatileLabels = []string{
+	"version", "app.kubernetes.io/version", "service.istio.io/canonical-revision", "helm.sh/chart", "chart",
+	"pod-template-hash", "rollouts-pod-template-hash", "controller-revision-hash", "pod-template-generation",
+	"statefulset.kubernetes.io/pod-name", "apps.kubernetes.io/pod-index", "controller-uid", "batch.kubernetes.io/controller-uid",
+}
+
+// stableLabels removes the labels that would leave an app's next version without policies.
+func stableLabels(all labels.Set) labels.Set {
+	stable := maps.Clone(all)
+	for _, key := range volatileLabels {
+		delete(stable, key)
+	}
+	return stable
+}
+
+// hasLabels reports whether the pods match a selector. An empty selector matches nothing, as in a Service.
+func (w *workload) hasLabels(selector labels.Set) bool {
+	return len(selector) > 0 && selector.AsSelectorPreValidated().Matches(labels.Set(w.Template.Labels))
+}
+
+// ownLabels returns the labels that identify the workload if no Service selects it.
+func (w *workload) ownLabels() labels.Set {
+	if selector := stableLabels(w.Selector.MatchLabels); len(selector) > 0 {
+		return selector
+	}
+	return stableLabels(w.Template.Labels)
+}
+
+func (w *workload) account() string {
+	return cmp.Or(w.Template.Spec.ServiceAccountName, w.Template.Spec.DeprecatedServiceAccount, "default")
+}
+
+// skipsInjection reports whether the pods get no sidecar, whatever the labels of their namespace.
+func (w *workload) skipsInjection() bool {
+	const inject = "sidecar.istio.io/inject"
+	return w.Template.Spec.HostNetwork || cmp.Or(w.Template.Labels[inject], w.Template.Annotations[inject]) == "false"
+}
+
+func (w *workload) containerPorts() (ports []corev1.ContainerPort) {
+	for _, container := range slices.Concat(w.Template.Spec.Containers, w.Template.Spec.InitContainers) {
+		ports = append(ports, container.Ports...)
+	}
+	return ports
+}

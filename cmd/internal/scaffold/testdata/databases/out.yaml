@@ -1,0 +1,125 @@
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: prod, project: shop}
+spec:
+  apps:
+    billing:
+      labels:
+        app.kubernetes.io/component: primary
+        app.kubernetes.io/instance: billing
+        app.kubernetes.io/name: postgresql
+      serviceAccount: billing
+    etcd:
+      labels: {app.kubernetes.io/instance: etcd, app.kubernetes.io/name: etcd}
+      serviceAccount: default
+    orders-primary:
+      labels:
+        app.kubernetes.io/component: primary
+        app.kubernetes.io/instance: orders
+        app.kubernetes.io/name: postgresql
+      serviceAccount: orders
+    orders-read:
+      labels:
+        app.kubernetes.io/component: read
+        app.kubernetes.io/instance: orders
+        app.kubernetes.io/name: postgresql
+      serviceAccount: orders
+    web:
+      labels: {app.kubernetes.io/name: web}
+      serviceAccount: web
+  namespace: shop
+  placements:
+  - apps: [billing, etcd, orders-primary, orders-read, web]
+    clusters: [shop-1]
+---
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: billing, project: shop, group: prod}
+spec:
+  port: 5432
+  protocol: TCP
+  authorization: audit
+  targetPort: 5432
+---
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: billing-hl, project: shop, group: prod}
+spec:
+  app: billing
+  port: 5432
+  protocol: TCP
+  authorization: audit
+  headless: true
+  targetPort: 5432
+---
+# TODO: Port 2379 declares no protocol that Istio knows, and is treated as TCP. Set protocol if it serves HTTP or gRPC.
+# TODO: peers: allow admits every pod with service account default. Check that no unrelated app uses it.
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: etcd, project: shop, group: prod}
+spec:
+  port: 2379
+  authorization: audit
+  peers: allow
+  targetPort: 2379
+---
+# TODO: Port 2379 declares no protocol that Istio knows, and is treated as TCP. Set protocol if it serves HTTP or gRPC.
+# TODO: Port 2380 declares no protocol that Istio knows, and is treated as TCP. Set protocol if it serves HTTP or gRPC.
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: etcd-headless, project: shop, group: prod}
+spec:
+  app: etcd
+  port: 2379
+  authorization: audit
+  headless: true
+  peers: allow
+  ports:
+  - {port: 2380, targetPort: 2380}
+  targetPort: 2379
+---
+# TODO: peers: allow admits every pod with service account orders. Check that no unrelated app uses it.
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: orders-primary, project: shop, group: prod}
+spec:
+  port: 5432
+  protocol: TCP
+  authorization: audit
+  peers: allow
+  targetPort: 5432
+---
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: orders-primary-hl, project: shop, group: prod}
+spec:
+  app: orders-primary
+  port: 5432
+  protocol: TCP
+  authorization: audit
+  headless: true
+  peers: allow
+  targetPort: 5432
+---
+# TODO: peers: allow admits every pod with service account orders. Check that no unrelated app uses it.
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: orders-read, project: shop, group: prod}
+spec:
+  port: 5432
+  protocol: TCP
+  authorization: audit
+  peers: allow
+  targetPort: 5432
+---
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: orders-read-hl, project: shop, group: prod}
+spec:
+  app: orders-read
+  port: 5432
+  protocol: TCP
+  authorization: audit
+  headless: true
+  peers: allow
+  targetPort: 5432

@@ -1,0 +1,64 @@
+# TODO: No service protects the ports of app cart-b. If it is a version of another app, merge the two and keep their
+#       common labels.
+# TODO: The documents have no effect until the apps are placed on clusters. Add placements, or use --cluster.
+# TODO: The manifests specify no namespace. If the apps don't run in the default namespace, use --namespace.
+apiVersion: meshwright.io/v1
+kind: Group
+metadata: {name: default, project: shop}
+spec:
+  apps:
+    cart:
+      labels: {app: cart, slot: a}
+      serviceAccount: cart
+    cart-b:
+      labels: {app: cart, slot: b}
+      serviceAccount: cart
+    catalog:
+      labels: {app: catalog}
+      serviceAccount: catalog
+    migrate:
+      labels: {app: reviews, job: migrate}
+      serviceAccount: migrate
+    pay:
+      labels: {app: pay}
+      serviceAccount: pay
+    reviews:
+      labels: {app: reviews}
+      serviceAccount: reviews
+  namespace: default
+---
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: cart, project: shop, group: default}
+spec:
+  port: 80
+  protocol: HTTP
+  authorization: audit
+  targetPort: 8080
+---
+# TODO: Port 80 has no targetPort, because the container port "http" is missing or differs between the pods.
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: catalog, project: shop, group: default}
+spec:
+  port: 80
+  protocol: HTTP
+  authorization: audit
+---
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: pay, project: shop, group: default}
+spec:
+  port: 80
+  protocol: HTTP
+  authorization: audit
+  targetPort: 8080
+---
+apiVersion: meshwright.io/v1
+kind: Service
+metadata: {name: reviews, project: shop, group: default}
+spec:
+  port: 80
+  protocol: HTTP
+  authorization: audit
+  targetPort: 8080
