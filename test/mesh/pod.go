@@ -12,6 +12,8 @@ import (
 	"testing"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
@@ -25,6 +27,8 @@ type PodConfig struct {
 	Ports               []int             // of the echo server; default 8080 and 9090
 	Hostname, Subdomain string            // for a pod of a headless Service
 	NoSidecar           bool
+
+	ContainerPorts []corev1.ContainerPort // of the Pod object; default: Ports, without names
 }
 
 // Pod is a running pod.
@@ -91,9 +95,11 @@ func (c *Cluster) createPod(t testing.TB, config PodConfig) *Pod {
 		p.Run(t, fmt.Sprintf("ip address add %s/64 dev eth0 nodad; ip -6 route add default via %s", toIPv6(p.IP), toIPv6(nodeIP)))
 	}
 
-	ports := []map[string]int{}
-	for _, port := range p.Ports {
-		ports = append(ports, map[string]int{"containerPort": port})
+	ports := p.ContainerPorts
+	if ports == nil {
+		for _, port := range p.Ports {
+			ports = append(ports, corev1.ContainerPort{ContainerPort: int32(port)})
+		}
 	}
 	c.Apply(t, fmt.Sprintf(`
 apiVersion: v1

@@ -1,0 +1,110 @@
+package traffic
+
+import (
+	"cmp"
+	"fmt"
+	"os/exec"
+	"strings"
+	"testing"
+
+	appsv1 "k8s.io/api/apps/v1"
+	"sigs.k8s.io/yaml"
+
+	"github.com/meshwright/meshwright/internal/testing/testfile"
+	"github.com/meshwright/meshwright/test/mesh"
+	"github.com/meshwright/meshwright/test/meshwright"
+)
+
+// TestInitBookinfo adopts Istio's sample application, from its manifests to enforced clients.
+func TestInitBookinfo(t *testing.T) {
+	t.Parallel()
+	m := mesh.NewWithFacts(t)
+	a := m.Cluster(t, "a")
+	manifests := mesh.IstioFile(t, "samples/bookinfo/platform/kube/bookinfo.yaml")
+	pods := deployManifests(t, a, manifests, 9080)
+	checkDoctor := func() {
+		awaitRarely(t, "doctor to find no error", func() error {
+			if out, err := m.Hub.TryRun(t, "", "doctor", "a"); err != nil {
+				return fmt.Errorf("%w\n%s", err, out)
+			}
+			return nil
+		})
+	}
+	m.Apply(t, runInit(t, manifests))
+	checkDoctor()
+
+	const domain = ".${NS}.svc.cluster.local:9080"
+	calls := []callCase{
+		{pods["productpage-v1-0"], "GET http://details" + domain, 200},
+		{pods["productpage-v1-0"], "GET http://reviews" + domain, 200},
+		{pods["reviews-v2-0"], "GET http://ratings" + domain, 200},
+	}
+	documents := awaitClients(t, manifests, pods, len(calls), func() { expectCases(t, calls) })
+	m.Apply(t, endAudit(documents))
+	expectCases(t, append(calls,
+		callCase{pods["reviews-v3-0"], "GET http://ratings" + domain, 200},
+		callCase{pods["productpage-v1-0"], "GET http://ratings" + domain, 403},
+		callCase{pods["details-v1-0"], "GET http://reviews" + domain, 403}))
+	checkDoctor()
+}
+
+// runInit returns the documents for a file of manifests, in the test's namespace on cluster a.
+func runInit(t *testing.T, manifests string, flags ...string) string {
+	t.Helper()
+	args := []string{"init", "-f", manifests, "-n", mesh.Namespace(t), "-p", mesh.Namespace(t), "--cluster", "a"}
+	out, err := exec.CommandContext(t.Context(), meshwright.Binary(t), append(args, flags...)...).CombinedOutput()
+	if err != nil {
+		t.Fatalf("meshwright init: %v\n%s", err, out)
+	}
+	return string(out)
+}
+
+// awaitClients repeats makeCalls until init finds clients for a number of services in the pods' logs, and returns its documents.
+func awaitClients(t *testing.T, manifests string, pods map[string]*mesh.Pod, services int, makeCalls func()) (documents string) {
+	t.Helper()
+	awaitRarely(t, "the audit log to show the clients", func() error {
+		makeCalls()
+		var log strings.Builder
+		for _, pod := range pods {
+			fmt.Fprintln(&log, pod.Logs())
+		}
+		documents = runInit(t, manifests, "--audit-log", testfile.Temp(t, log.String()))
+		if got := strings.Count(documents, "\n  clients:"); got != services {
+			return fmt.Errorf("%d services have clients, want %d:\n%s", got, services, documents)
+		}
+		return nil
+	})
+	return documents
+}
+
+func endAudit(documents string) string {
+	return strings.ReplaceAll(documents, "authorization: audit", "authorization: clients")
+}
+
+// deployManifests creates the Services in a file, and starts the pods of its Deployments and StatefulSets.
+// It returns the pods by WORKLOAD-INDEX.
+func deployManifests(t *testing.T, c *mesh.Cluster, file string, echoPorts ...int) map[string]*mesh.Pod {
+	t.Helper()
+	c.Apply(t, `{apiVersion: v1, kind: Namespace, metadata: {name: "${NS}", labels: {istio-injection: enabled}}}`)
+	pods := map[string]*mesh.Pod{}
+	for manifest := range strings.SplitSeq(testfile.Read(t, file), "\n---\n") {
+		var w appsv1.StatefulSet // It has all the fields of a Deployment that matter here.
+		if err := yaml.Unmarshal([]byte(manifest), &w); err != nil {
+			t.Fatal(err)
+		}
+		switch w.Kind {
+		case "Service":
+			c.Kubectl(t, "create --validate=false -n ${NS} -f "+testfile.Temp(t, manifest))
+		case "Deployment", "StatefulSet":
+			template := w.Spec.Template
+			for i := range *cmp.Or(w.Spec.Replicas, new(int32(1))) {
+				name := fmt.Sprintf("%s-%d", w.Name, i)
+				pods[name] = c.Pod(t, mesh.PodConfig{
+					App: cmp.Or(template.Labels["app"], name), Labels: template.Labels, ServiceAccount: cmp.Or(template.Spec.ServiceAccountName, "default"),
+					Hostname: name, Subdomain: w.Spec.ServiceName, Ports: append([]int{}, echoPorts...), ContainerPorts: template.Spec.Containers[0].Ports,
+				})
+			}
+		}
+	}
+	return pods
+}
