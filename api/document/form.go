@@ -89,6 +89,7 @@ var Forms = []Form{
 			return p.Project().Name()
 		}}},
 		Shorthands: []Shorthand{{"placements", placementsSchema}, {"apps", appsSchema}, {"clients", groupClientsSchema}},
+		Replaced:   map[string]string{"serviceAccounts": "apps: {APP: {serviceAccount: NAME}}", "appLabels": "apps: {APP: {labels: {KEY: VALUE}}}"},
 		expand:     expandGroup, shorten: shortenGroup,
 	},
 	{Name: "TrafficGroup", Kind: intent.KindTrafficGroup, Scopes: []Scope{projectScope, groupScope, nameScope}},
