@@ -111,7 +111,10 @@ func serviceRule(s *plan.Service) *networking.DestinationRule {
 		policy.Tls = nil
 	}
 
-	rule := &networking.DestinationRule{Host: s.KubernetesHost, TrafficPolicy: policy}
+	rule := &networking.DestinationRule{Host: s.KubernetesHost}
+	if proto.Size(policy) > 0 { // Istio rejects an empty policy
+		rule.TrafficPolicy = policy
+	}
 	for _, subset := range s.Subsets {
 		added := &networking.Subset{Name: subset.Name, Labels: subset.Labels}
 		switch {
