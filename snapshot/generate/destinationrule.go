@@ -159,6 +159,14 @@ func podPolicy(s *plan.Service, failsOver bool) *networking.TrafficPolicy {
 	if lb := s.LoadBalancing; lb != nil {
 		policy.LoadBalancer = loadBalancerSettings(lb)
 	}
+	// Without minHealthPercent, istiod also sends unready pods, whose warm-up would then start before they are ready.
+	if warmsUp := s.LoadBalancing != nil && s.LoadBalancing.WarmupSeconds > 0; warmsUp && !failsOver {
+		if policy.OutlierDetection == nil {
+			policy.OutlierDetection = &networking.OutlierDetection{Consecutive_5XxErrors: wrapperspb.UInt32(0)}
+			setLocality(policy, false)
+		}
+		policy.OutlierDetection.MinHealthPercent = 1
+	}
 	if failsOver {
 		detectFailures(policy)
 		setLocality(policy, false) // with outlier detection, Istio would prefer the pods in the caller's zone

@@ -78,6 +78,7 @@ spec:
       warmupDurationSecs: 30s
     outlierDetection:
       consecutive5xxErrors: 5
+      minHealthPercent: 1
     tls:
       mode: ISTIO_MUTUAL
 ---
