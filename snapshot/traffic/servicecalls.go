@@ -128,6 +128,9 @@ func (c *serviceCalls) wayByName(from caller, cluster intent.Path, port intent.S
 			if c.hasRawObjects() {
 				addUnevaluated(&way, c.unevaluatedForHost(app, hostUse{host: naming.InstanceHost(server, r.Host), ruleNamespace: from.Namespace})...)
 			}
+			if server == cluster.ClusterName() { // its name is routed to the Kubernetes name
+				addUnevaluated(&way, c.unevaluatedForHost(app, hostUse{host: r.OwnHost, ruleNamespace: c.state.Namespace(c.service.Path), isDestination: true})...)
+			}
 		}
 	}
 	addUnevaluated(&way, c.unevaluatedAtProxy(app, false)...)
