@@ -214,7 +214,7 @@ func TestBundleWatchAfterRoleRemoval(t *testing.T) {
 	go func() { held <- installer.do("GET", edge1+"/bundle?watch=true", "", "If-None-Match: "+etag) }()
 	root.waitForHeldRequest()
 	root.must(204, "DELETE", "/v2/role-bindings/installer", "")
-	root.must(200, "PUT", servicePath, strings.Replace(serviceBody, "8080", "8081", 1))
+	root.must(200, "PUT", servicePath, changedServiceBody)
 	diff(t, "status", 403, (<-held).status)
 }
 

@@ -75,7 +75,7 @@ func TestBundleConditions(t *testing.T) {
 	// A change that does not concern the cluster keeps the ETag.
 	s.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-3"}}`)
 	s.must(304, "GET", edge1+"/bundle", "", "If-None-Match: "+etag)
-	s.must(200, "PUT", servicePath, strings.Replace(serviceBody, "8080", "8081", 1))
+	s.must(200, "PUT", servicePath, changedServiceBody)
 	after := s.must(200, "GET", edge1+"/bundle", "", "If-None-Match: "+etag)
 	if bytes.Equal([]byte(after.body), []byte(first.body)) {
 		t.Error("the bundle did not change with its intent")
@@ -96,7 +96,7 @@ func TestBundleWatch(t *testing.T) {
 		t.Fatalf("answered without a change: %d", r.status)
 	default:
 	}
-	s.must(200, "PUT", servicePath, strings.Replace(serviceBody, "8080", "8081", 1))
+	s.must(200, "PUT", servicePath, changedServiceBody)
 	r := <-held
 	if r.status != 200 || r.header.Get("ETag") == `"`+etag+`"` {
 		t.Errorf("after a change: %d %s", r.status, r.header.Get("ETag"))

@@ -28,7 +28,7 @@ func TestBundleRevisions(t *testing.T) {
 		{"POST", "/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups", `{"metadata":{"name":"production"},"spec":{"namespace":"shop","placements":[{"app":"basket","clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]}]}}`},
 		{"POST", groupPath + "/traffic-group-intents", `{"metadata":{"name":"traffic"}}`},
 		{"POST", servicesPath, serviceBody},
-		{"PUT", servicePath, strings.Replace(serviceBody, "8080", "8081", 1)},
+		{"PUT", servicePath, changedServiceBody},
 		{"PUT", clustersPath + "/edge-3", `{"metadata":{"name":"edge-3"},"spec":{"network":"n3"}}`},
 		{"DELETE", servicePath, ""},
 		{"POST", servicesPath, serviceBody},

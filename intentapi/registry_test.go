@@ -106,7 +106,7 @@ func TestRegistryAfterChange(t *testing.T) {
 	s.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-3"}}`)
 	same, _, _ := pull(t, repo, "latest")
 	diff(t, "manifest after a change of another cluster", before, same)
-	s.must(200, "PUT", servicePath, strings.Replace(serviceBody, "8080", "8081", 1))
+	s.must(200, "PUT", servicePath, changedServiceBody)
 	after, _, _ := pull(t, repo, "latest")
 	if after.Layers[0].Digest == before.Layers[0].Digest {
 		t.Error("the digest did not change with the objects")

@@ -194,7 +194,7 @@ func TestInstallerReports(t *testing.T) {
 	report(strings.Repeat(failed+",", 100) + failed)
 	diff(t, "many failures", []any{101.0, intent.MaxFailures}, []any{installer().(map[string]any)["failed"], len(installer().(map[string]any)["objects"].([]any))})
 	report("")
-	s.must(200, "PUT", servicePath, strings.Replace(serviceBody, "8080", "8081", 1))
+	s.must(200, "PUT", servicePath, changedServiceBody)
 	diff(t, "after a change", "Pending", installer().(map[string]any)["state"])
 	diff(t, "intent after a change", "Pending", s.states(servicePath)["acme/edge-1"])
 
@@ -262,7 +262,7 @@ func TestAgentReports(t *testing.T) {
 	}
 
 	// The intent changes. The report on its old objects does not count any more.
-	s.must(200, "PUT", servicePath, strings.Replace(serviceBody, "8080", "8081", 1))
+	s.must(200, "PUT", servicePath, changedServiceBody)
 	snap = s.snapshots.Build(s.store.State(), path)
 	for _, typ := range resource.XDSTypes {
 		edge.Sent(typ.GroupKind(), snap.Resources(typ.ID).Version(), snap.Revision)

@@ -342,3 +342,6 @@ func (s *server) fleet() {
 }
 
 const serviceBody = `{"metadata":{"name":"basket"},"spec":{"app":"basket","appLabel":"app=basket","serviceName":"basket","port":8080,"protocol":"HTTP"}}`
+
+// changedServiceBody changes the objects of both clusters. Those of the serving cluster depend only on the targetPort.
+var changedServiceBody = strings.Replace(serviceBody, `"port":8080`, `"port":8081,"targetPort":8081`, 1)
