@@ -204,7 +204,7 @@ func (s *State) ExactSince(cluster intent.Path) (since intent.Revision, isBeginn
 // from s to it. The State is for reading. Its other content, such as leases, is that of s.
 // It is accurate only for revisions from [State.ExactSince] on.
 func (s *State) AsOf(r intent.Revision) (*State, []Change) {
-	tx := begin(s.untracked(), s.at)
+	tx := begin(s.Untracked(), s.at)
 	tx.next.revision = r
 	objects := map[intent.Path]*intent.Object{}
 	for e := range s.History() {

@@ -39,7 +39,7 @@ func (s *State) WithRollout(o *intent.Object) *State {
 	if isReusable && !known.missesWriteTo(r.Resolved) {
 		tx, out.staged = known.catchUp(s, r), known.state.staged.after(known.missed...)
 	} else {
-		tx = begin(s.untracked(), s.at)
+		tx = begin(s.Untracked(), s.at)
 		for _, op := range r.Resolved.Ops {
 			tx.replace(op.Path, op.Object)
 		}

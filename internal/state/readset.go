@@ -150,8 +150,8 @@ func (s *State) WithReadSet() *State {
 	return out
 }
 
-// untracked returns a State whose reads are not recorded.
-func (s *State) untracked() *State {
+// Untracked returns a State whose reads are not recorded.
+func (s *State) Untracked() *State {
 	if s.reads == nil {
 		return s
 	}

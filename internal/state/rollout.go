@@ -24,7 +24,7 @@ func (s *State) rolloutsBy(index Index, value string) []*intent.Object {
 		return nil
 	}
 	s.reads.add(kindKey(intent.KindRollout))
-	return slices.SortedFunc(s.untracked().objectsAt(slices.Values(paths)), compareRollouts)
+	return slices.SortedFunc(s.Untracked().objectsAt(slices.Values(paths)), compareRollouts)
 }
 
 // ActiveRollouts returns the rollouts that have not ended, oldest first.

@@ -169,7 +169,7 @@ func (s *State) selectionOf(selector intent.ClusterSelector) *selection {
 		if cache.byKey == nil || len(cache.byKey) >= maxSelections {
 			cache.byKey = map[selectionKey]*selection{}
 		}
-		selected = &selection{members: s.untracked().findMembers(selector, key)}
+		selected = &selection{members: s.Untracked().findMembers(selector, key)}
 		cache.byKey[key] = selected
 	}
 	return selected

@@ -26,7 +26,9 @@ func (f *finder) addAppsSharingAccounts(old, next *state.State, changes []state.
 		if kind := c.Path.Kind(); kind == intent.KindGroup || kind == intent.KindClient {
 			was, is := placementsByAccount(old, c.Path), placementsByAccount(next, c.Path)
 			compare(old, was, is)
-			compare(next, is, was)
+			// If this were tracked, all writes that declare the same client would conflict. An app that joins an account
+			// can only remove the default access of peers, so a check that misses a concurrent write opens nothing.
+			compare(next.Untracked(), is, was)
 		}
 	}
 
