@@ -135,7 +135,8 @@ func TestPreviewHidesOtherProjects(t *testing.T) {
 		slices.Sort(names)
 		return slices.Compact(names)
 	}
-	diff(t, "to an admin", []string{"added, of the bank: true", "changed, of the bank: false"}, touched(root))
+	// The shop's path filter is replaced, because its ports change.
+	diff(t, "to an admin", []string{"added, of the bank: false", "added, of the bank: true", "changed, of the bank: false", "removed, of the bank: false"}, touched(root))
 	diff(t, "to an editor of one", []string{"added, of the bank: true"}, touched(s.withToken(issuer.Token("editor-elsewhere"))))
 }
 

@@ -91,7 +91,8 @@ func TestWarnings(t *testing.T) {
 	}
 
 	mended := s.must(200, "PUT", servicePath, serviceBody)
-	diff(t, "mended", nil, mended.warnings(t))
+	diff(t, "mended", any([]any{"service basket: its pods can't call each other, because the service account of app basket is unknown. " +
+		"If they need to, give the app its own service account. Otherwise set peers: deny"}), mended.warnings(t))
 	diff(t, "status of the fixed intent", parse(t, `[]`), s.must(200, "GET", shortPath("status", servicePath), "").warnings(t))
 	diff(t, "GET", nil, s.must(200, "GET", servicePath, "").warnings(t))
 }
@@ -110,7 +111,7 @@ func TestWarningsAboutMissingObjects(t *testing.T) {
 	var ops []string
 	for i := range 120 {
 		name := fmt.Sprintf("lone-%03d", i)
-		ops = append(ops, op("PUT", servicesPath+"/"+name, `,"body":{"metadata":{"name":"`+name+`"},"spec":{"app":"lone","appLabel":"a=b","serviceName":"`+name+`","port":1,"protocol":"TCP"}}`))
+		ops = append(ops, op("PUT", servicesPath+"/"+name, `,"body":{"metadata":{"name":"`+name+`"},"spec":{"app":"lone","peers":"deny","appLabel":"a=b","serviceName":"`+name+`","port":1,"protocol":"TCP"}}`))
 	}
 	warnings := s.must(200, "POST", "/v2/transactions", tx(ops...)).warnings(t).([]any)
 	if len(warnings) != 101 {
@@ -135,13 +136,13 @@ func TestEachWarning(t *testing.T) {
 		{
 			name:       "a service with no placement",
 			collection: servicesPath,
-			body:       `{"metadata":{"name":"lone"},"spec":{"app":"lone","appLabel":"app=lone","serviceName":"lone","port":80,"protocol":"HTTP"}}`,
+			body:       `{"metadata":{"name":"lone"},"spec":{"app":"lone","peers":"deny","appLabel":"app=lone","serviceName":"lone","port":80,"protocol":"HTTP"}}`,
 			intent:     servicesPath + "/lone",
 			message:    "the service runs on no cluster: add app lone to the placements of its group",
 		},
 		{
 			name:       "a client of a service with no placement",
-			before:     []string{servicesPath, `{"metadata":{"name":"lone"},"spec":{"app":"lone","appLabel":"app=lone","serviceName":"lone","port":80,"protocol":"HTTP"}}`},
+			before:     []string{servicesPath, `{"metadata":{"name":"lone"},"spec":{"app":"lone","peers":"deny","appLabel":"app=lone","serviceName":"lone","port":80,"protocol":"HTTP"}}`},
 			collection: servicesPath + "/lone/clients",
 			body:       `{"metadata":{"name":"web"},"spec":{"app":"web","appLabel":"app=web","namespaces":[],"cidrs":[]}}`,
 			intent:     servicesPath + "/lone",

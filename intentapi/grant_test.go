@@ -315,17 +315,19 @@ func TestNarrowedProject(t *testing.T) {
 	tenant.must(204, "DELETE", bankGroup+"?cascade=true", "")
 }
 
-// TestTenantLeavesRetainedHost corrects a host that is no longer granted, while gateways must keep it for callers elsewhere.
+// TestTenantLeavesRetainedHost renames a service, while gateways must keep its former host for callers elsewhere.
+// The cluster has its own domain, so no grant covers that host.
 func TestTenantLeavesRetainedHost(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	root, tenant := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("editor"))
-	root.must(200, "PUT", servicePath, strings.Replace(serviceBody, `"port"`, `"globalName":"api.pay.example","port"`, 1))
+	root.putSpec(200, edge1, `"network":"n1","clusterDomain":"edge.example","gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.1"]}]`)
+	root.must(200, "PUT", servicePath, strings.Replace(serviceBody, `"serviceName":"basket"`, `"serviceName":"cart"`, 1))
 	confirmed := intent.ClusterStatus{Cluster: clustersPath + "/edge-2", Installer: &intent.InstallerStatus{Acknowledgment: intent.Acknowledgment{Version: "v1", Revision: root.store.State().Revision(), At: time.Now()}}}
 	if _, err := rules.Commit(t.Context(), root.store, rules.Command{Kind: rules.Acknowledge, At: time.Now(), Acknowledgments: []intent.ClusterStatus{confirmed}}); err != nil {
 		t.Fatal(err)
 	}
 	tenant.must(200, "PUT", servicePath, serviceBody)
-	if bundle := root.must(200, "GET", edge1+"/bundle?channel=xds&minRevision="+root.store.State().Revision().String(), "").body; !strings.Contains(bundle, "api.pay.example") {
+	if bundle := root.must(200, "GET", edge1+"/bundle?channel=xds&minRevision="+root.store.State().Revision().String(), "").body; !strings.Contains(bundle, "cart.shop.svc.cluster.local") {
 		t.Errorf("the gateway does not retain the host:\n%s", bundle)
 	}
 }

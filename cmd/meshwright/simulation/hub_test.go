@@ -211,6 +211,7 @@ func (h *hub) transaction(w write) object {
 			spec = object{
 				"app": apps[r.service%len(apps)], "appLabel": "app=" + r.String(), "serviceName": r.String(), "port": 8080, "targetPort": 8080, "protocol": "HTTP",
 				"scope": "fleet", // so each instance admits each client
+				"peers": "deny",  // so only clients have access
 			}
 		}
 		operations = append(operations, putOperation(pathOf(r), spec))

@@ -152,12 +152,12 @@ func (f *fleet) bundle(cluster, kinds string) string {
 	return text
 }
 
-// routedGroups returns the groups whose ServiceEntries define the catalog's global name on a cluster.
+// routedGroups returns the groups whose ServiceEntries or Gateways route calls to the catalog on a cluster.
 func (f *fleet) routedGroups(cluster string) string {
 	f.t.Helper()
-	entries := f.bundle(cluster, "ServiceEntry")
+	objects := f.bundle(cluster, "ServiceEntry,Gateway")
 	return strings.Join(slices.DeleteFunc([]string{"blue", "green"}, func(group string) bool {
-		return !strings.Contains(entries, "catalog.shop.mesh.internal") || !strings.Contains(entries, group)
+		return !strings.Contains(objects, "catalog.shop.") || !strings.Contains(objects, group)
 	}), " ")
 }
 
