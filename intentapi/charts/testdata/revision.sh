@@ -56,8 +56,6 @@ meshConfig:
     proxyMetadata:
       ISTIO_META_DNS_CAPTURE: "true"
   dnsRefreshRate: 2s
-  pathNormalization:
-    normalization: DECODE_AND_MERGE_SLASHES
   trustDomain: cluster.local
 revision: canary
 EOF

@@ -59,6 +59,4 @@ meshConfig:
     proxyMetadata:
       ISTIO_META_DNS_CAPTURE: "true"
   dnsRefreshRate: 2s
-  pathNormalization:
-    normalization: DECODE_AND_MERGE_SLASHES
 EOF

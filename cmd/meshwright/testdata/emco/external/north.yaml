@@ -28,50 +28,6 @@ metadata:
 type: kubernetes.io/tls
 ---
 apiVersion: networking.istio.io/v1
-kind: ServiceEntry
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/gauge
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-gauge-gateway-3gqugobbsdp7we4b
-  namespace: istio-system
-spec:
-  addresses:
-  - 240.241.185.163
-  endpoints:
-  - address: gauge.tides.svc.cluster.local
-    labels:
-      security.istio.io/tlsMode: istio
-  exportTo:
-  - .
-  hosts:
-  - gauge.tides.mesh.internal
-  location: MESH_INTERNAL
-  ports:
-  - name: http-8000
-    number: 8000
-    protocol: HTTP
-  resolution: DNS
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/gauge
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-gauge-gateway-3gqugobbsdp7we4b
-  namespace: istio-system
-spec:
-  exportTo:
-  - .
-  host: gauge.tides.mesh.internal
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
@@ -82,6 +38,11 @@ metadata:
   namespace: tides
 spec:
   host: gauge.tides.svc.cluster.local
+  subsets:
+  - name: remote
+    trafficPolicy:
+      tls:
+        mode: ISTIO_MUTUAL
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -100,7 +61,7 @@ spec:
     istio: ingressgateway
   servers:
   - hosts:
-    - gauge.tides.mesh.internal
+    - gauge.tides.svc.cluster.local
     port:
       name: tls
       number: 32001
@@ -108,7 +69,7 @@ spec:
     tls:
       mode: AUTO_PASSTHROUGH
   - hosts:
-    - gauge.tides.mesh.internal
+    - gauge.tides.svc.cluster.local
     port:
       name: tls-1
       number: 15443

@@ -13,33 +13,6 @@ metadata:
 spec: {}
 ---
 apiVersion: networking.istio.io/v1
-kind: ServiceEntry
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/gauge
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-gauge-gateway-3gqugobbsdp7we4b
-  namespace: istio-system
-spec:
-  addresses:
-  - 240.241.84.178
-  endpoints:
-  - address: gauge.default.svc.cluster.local
-    labels:
-      security.istio.io/tlsMode: istio
-  exportTo:
-  - .
-  hosts:
-  - gauge.default.mesh.internal
-  location: MESH_INTERNAL
-  ports:
-  - name: tcp-30083
-    number: 30083
-    protocol: TCP
-  resolution: DNS
----
-apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
@@ -50,23 +23,11 @@ metadata:
   namespace: default
 spec:
   host: gauge.default.svc.cluster.local
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/gauge
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-gauge-gateway-3gqugobbsdp7we4b
-  namespace: istio-system
-spec:
-  exportTo:
-  - .
-  host: gauge.default.mesh.internal
+  subsets:
+  - name: remote
+    trafficPolicy:
+      tls:
+        mode: ISTIO_MUTUAL
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -85,7 +46,7 @@ spec:
     istio: ingressgateway
   servers:
   - hosts:
-    - gauge.default.mesh.internal
+    - gauge.default.svc.cluster.local
     port:
       name: tls
       number: 32001
@@ -93,7 +54,7 @@ spec:
     tls:
       mode: AUTO_PASSTHROUGH
   - hosts:
-    - gauge.default.mesh.internal
+    - gauge.default.svc.cluster.local
     port:
       name: tls-1
       number: 15443

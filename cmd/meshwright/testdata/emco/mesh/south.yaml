@@ -71,27 +71,6 @@ metadata:
     meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/gauge
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-gauge-alias-v567bf6mnyg53xvf
-  namespace: default
-spec:
-  exportTo:
-  - .
-  host: gauge.default.svc.cluster.local
-  trafficPolicy:
-    portLevelSettings:
-    - port:
-        number: 30083
-      tls:
-        mode: ISTIO_MUTUAL
-        sni: outbound_.30083_._.gauge.default.mesh.internal
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/gauge
-  labels:
-    app.kubernetes.io/managed-by: meshwright
   name: mw-harbor-main-gauge-doxxhri7wp3iottk
   namespace: default
 spec:
@@ -101,10 +80,38 @@ spec:
   trafficPolicy:
     connectionPool:
       tcp:
+        connectTimeout: 2s
         tcpKeepalive:
-          interval: 10s
+          interval: 5s
           probes: 3
-          time: 30s
+          time: 15s
+    outlierDetection:
+      consecutive5xxErrors: 0
+      consecutiveGatewayErrors: 5
+      consecutiveLocalOriginFailures: 2
+      maxEjectionPercent: 100
+      minHealthPercent: 1
+      splitExternalLocalOriginErrors: true
+    portLevelSettings:
+    - connectionPool:
+        tcp:
+          connectTimeout: 2s
+          tcpKeepalive:
+            interval: 5s
+            probes: 3
+            time: 15s
+      outlierDetection:
+        consecutive5xxErrors: 0
+        consecutiveGatewayErrors: 5
+        consecutiveLocalOriginFailures: 2
+        maxEjectionPercent: 100
+        minHealthPercent: 1
+        splitExternalLocalOriginErrors: true
+      port:
+        number: 30083
+      tls:
+        mode: ISTIO_MUTUAL
+        sni: outbound_.30083_.remote_.gauge.default.svc.cluster.local
     tls:
       mode: ISTIO_MUTUAL
 ---
@@ -130,3 +137,29 @@ spec:
         host: gauge.default.mesh.internal
         port:
           number: 30083
+---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/gauge
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-harbor-main-gauge-doxxhri7wp3iottk
+  namespace: default
+spec:
+  configPatches:
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        service: gauge.default.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        upstream_bind_config:
+          socket_options:
+          - description: TCP_USER_TIMEOUT
+            int_value: 30000
+            level: 6
+            name: 18

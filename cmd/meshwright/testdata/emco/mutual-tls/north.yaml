@@ -13,50 +13,6 @@ metadata:
 spec: {}
 ---
 apiVersion: networking.istio.io/v1
-kind: ServiceEntry
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/gauge
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-gauge-gateway-3gqugobbsdp7we4b
-  namespace: istio-system
-spec:
-  addresses:
-  - 240.241.185.163
-  endpoints:
-  - address: gauge.tides.svc.cluster.local
-    labels:
-      security.istio.io/tlsMode: istio
-  exportTo:
-  - .
-  hosts:
-  - gauge.tides.mesh.internal
-  location: MESH_INTERNAL
-  ports:
-  - name: http-8080
-    number: 8080
-    protocol: HTTP
-  resolution: DNS
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/gauge
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-gauge-gateway-3gqugobbsdp7we4b
-  namespace: istio-system
-spec:
-  exportTo:
-  - .
-  host: gauge.tides.mesh.internal
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
@@ -67,6 +23,11 @@ metadata:
   namespace: tides
 spec:
   host: gauge.tides.svc.cluster.local
+  subsets:
+  - name: remote
+    trafficPolicy:
+      tls:
+        mode: ISTIO_MUTUAL
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -85,7 +46,7 @@ spec:
     istio: ingressgateway
   servers:
   - hosts:
-    - gauge.tides.mesh.internal
+    - gauge.tides.svc.cluster.local
     port:
       name: tls
       number: 32001
@@ -93,13 +54,44 @@ spec:
     tls:
       mode: AUTO_PASSTHROUGH
   - hosts:
-    - gauge.tides.mesh.internal
+    - gauge.tides.svc.cluster.local
     port:
       name: tls-1
       number: 15443
       protocol: TLS
     tls:
       mode: AUTO_PASSTHROUGH
+---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/gauge
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+    meshwright.io/policy-filter: "true"
+  name: mw-harbor-main-gauge-paths-bn5lhjzxvqttxnda
+  namespace: tides
+spec:
+  configPatches:
+  - applyTo: NETWORK_FILTER
+    match:
+      context: SIDECAR_INBOUND
+      listener:
+        filterChain:
+          filter:
+            name: envoy.filters.network.http_connection_manager
+    patch:
+      operation: MERGE
+      value:
+        typed_config:
+          '@type': type.googleapis.com/envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager
+          merge_slashes: true
+          normalize_path: true
+          path_with_escaped_slashes_action: REJECT_REQUEST
+  workloadSelector:
+    labels:
+      app: gauge
 ---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication

@@ -71,27 +71,6 @@ metadata:
     meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/gauge
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-gauge-alias-v567bf6mnyg53xvf
-  namespace: tides
-spec:
-  exportTo:
-  - .
-  host: gauge.tides.svc.cluster.local
-  trafficPolicy:
-    portLevelSettings:
-    - port:
-        number: 8080
-      tls:
-        mode: ISTIO_MUTUAL
-        sni: outbound_.8080_._.gauge.tides.mesh.internal
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/gauge
-  labels:
-    app.kubernetes.io/managed-by: meshwright
   name: mw-harbor-main-gauge-doxxhri7wp3iottk
   namespace: tides
 spec:
@@ -101,10 +80,39 @@ spec:
   trafficPolicy:
     connectionPool:
       tcp:
+        connectTimeout: 2s
         tcpKeepalive:
-          interval: 10s
+          interval: 5s
           probes: 3
-          time: 30s
+          time: 15s
+    outlierDetection:
+      consecutive5xxErrors: 0
+      consecutiveGatewayErrors: 5
+      consecutiveLocalOriginFailures: 2
+      maxEjectionPercent: 100
+      minHealthPercent: 1
+      splitExternalLocalOriginErrors: true
+    portLevelSettings:
+    - connectionPool:
+        tcp:
+          connectTimeout: 2s
+          maxConnectionDuration: 30s
+          tcpKeepalive:
+            interval: 5s
+            probes: 3
+            time: 15s
+      outlierDetection:
+        consecutive5xxErrors: 0
+        consecutiveGatewayErrors: 5
+        consecutiveLocalOriginFailures: 2
+        maxEjectionPercent: 100
+        minHealthPercent: 1
+        splitExternalLocalOriginErrors: true
+      port:
+        number: 8080
+      tls:
+        mode: ISTIO_MUTUAL
+        sni: outbound_.8080_.remote_.gauge.tides.svc.cluster.local
     tls:
       mode: ISTIO_MUTUAL
 ---
@@ -130,3 +138,29 @@ spec:
         host: gauge.tides.mesh.internal
         port:
           number: 8080
+---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/gauge
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-harbor-main-gauge-doxxhri7wp3iottk
+  namespace: tides
+spec:
+  configPatches:
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        service: gauge.tides.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        upstream_bind_config:
+          socket_options:
+          - description: TCP_USER_TIMEOUT
+            int_value: 30000
+            level: 6
+            name: 18

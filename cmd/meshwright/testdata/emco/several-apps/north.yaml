@@ -65,33 +65,6 @@ spec:
   resolution: STATIC
 ---
 apiVersion: networking.istio.io/v1
-kind: ServiceEntry
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/gauge
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-gauge-gateway-3gqugobbsdp7we4b
-  namespace: istio-system
-spec:
-  addresses:
-  - 240.241.84.178
-  endpoints:
-  - address: gauge.default.svc.cluster.local
-    labels:
-      security.istio.io/tlsMode: istio
-  exportTo:
-  - .
-  hosts:
-  - gauge.default.mesh.internal
-  location: MESH_INTERNAL
-  ports:
-  - name: tcp-3550
-    number: 3550
-    protocol: TCP
-  resolution: DNS
----
-apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
@@ -102,30 +75,14 @@ metadata:
   namespace: default
 spec:
   host: gauge.default.svc.cluster.local
+  subsets:
+  - name: remote
+    trafficPolicy:
+      tls:
+        mode: ISTIO_MUTUAL
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/store
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-store-alias-7ubmqu3fixsql2dg
-  namespace: default
-spec:
-  exportTo:
-  - .
-  host: store.default.svc.cluster.local
-  trafficPolicy:
-    portLevelSettings:
-    - port:
-        number: 6379
-      tls:
-        mode: ISTIO_MUTUAL
-        sni: outbound_.6379_._.store.default.mesh.internal
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -143,27 +100,38 @@ spec:
   trafficPolicy:
     connectionPool:
       tcp:
+        connectTimeout: 2s
         tcpKeepalive:
-          interval: 10s
+          interval: 5s
           probes: 3
-          time: 30s
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/gauge
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-harbor-main-gauge-gateway-3gqugobbsdp7we4b
-  namespace: istio-system
-spec:
-  exportTo:
-  - .
-  host: gauge.default.mesh.internal
-  trafficPolicy:
+          time: 15s
+    outlierDetection:
+      consecutive5xxErrors: 0
+      consecutiveGatewayErrors: 5
+      consecutiveLocalOriginFailures: 2
+      maxEjectionPercent: 100
+      minHealthPercent: 1
+      splitExternalLocalOriginErrors: true
+    portLevelSettings:
+    - connectionPool:
+        tcp:
+          connectTimeout: 2s
+          tcpKeepalive:
+            interval: 5s
+            probes: 3
+            time: 15s
+      outlierDetection:
+        consecutive5xxErrors: 0
+        consecutiveGatewayErrors: 5
+        consecutiveLocalOriginFailures: 2
+        maxEjectionPercent: 100
+        minHealthPercent: 1
+        splitExternalLocalOriginErrors: true
+      port:
+        number: 6379
+      tls:
+        mode: ISTIO_MUTUAL
+        sni: outbound_.6379_.remote_.store.default.svc.cluster.local
     tls:
       mode: ISTIO_MUTUAL
 ---
@@ -181,7 +149,7 @@ spec:
     istio: ingressgateway
   servers:
   - hosts:
-    - gauge.default.mesh.internal
+    - gauge.default.svc.cluster.local
     port:
       name: tls
       number: 32001
@@ -189,7 +157,7 @@ spec:
     tls:
       mode: AUTO_PASSTHROUGH
   - hosts:
-    - gauge.default.mesh.internal
+    - gauge.default.svc.cluster.local
     port:
       name: tls-1
       number: 15443
@@ -219,6 +187,32 @@ spec:
         host: store.default.mesh.internal
         port:
           number: 6379
+---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/harbor/composite-apps/tides/v1/deployment-intent-groups/main/traffic-group-intents/calls/inbound-intents/store
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-harbor-main-store-e5ehukvtluk53cro
+  namespace: default
+spec:
+  configPatches:
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        service: store.default.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        upstream_bind_config:
+          socket_options:
+          - description: TCP_USER_TIMEOUT
+            int_value: 30000
+            level: 6
+            name: 18
 ---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication
