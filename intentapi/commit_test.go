@@ -91,8 +91,7 @@ func TestWarnings(t *testing.T) {
 	}
 
 	mended := s.must(200, "PUT", servicePath, serviceBody)
-	diff(t, "mended", any([]any{"service basket: its pods can't call each other, because the service account of app basket is unknown. " +
-		"If they need to, give the app its own service account. Otherwise set peers: deny"}), mended.warnings(t))
+	diff(t, "mended", any([]any{peerWarning}), mended.warnings(t))
 	diff(t, "status of the fixed intent", parse(t, `[]`), s.must(200, "GET", shortPath("status", servicePath), "").warnings(t))
 	diff(t, "GET", nil, s.must(200, "GET", servicePath, "").warnings(t))
 }

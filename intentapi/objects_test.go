@@ -29,7 +29,7 @@ func TestCreateReadReplaceDelete(t *testing.T) {
 	want := parse(t, `{"metadata":{"name":"basket","resourceVersion":"3","generation":1,"createdAt":"2026-01-02T03:04:05Z","updatedAt":"2026-01-02T03:04:05Z"},
 		"spec":{"app":"basket","appLabel":"app=basket","serviceName":"basket","port":8080,"protocol":"HTTP","serviceMesh":"istio","authorization":"clients"}}`)
 	answer := created.decoded(t).(map[string]any)
-	diff(t, "warnings", []any{"service basket: the service runs on no cluster: add app basket to the placements of its group"}, answer["warnings"])
+	diff(t, "warnings", []any{peerWarning, "service basket: the service runs on no cluster: add app basket to the placements of its group"}, answer["warnings"])
 	delete(answer, "warnings")
 	diff(t, "created", want, any(answer))
 	diff(t, "ETag", `"3"`, created.header.Get("ETag"))

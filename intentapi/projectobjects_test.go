@@ -25,7 +25,7 @@ func TestProjectObjects(t *testing.T) {
 	for _, name := range []string{"ETag", "Meshwright-Position", "Meshwright-Signature", "Meshwright-Delivery-Signature"} {
 		diff(t, name, "", got.header.Get(name))
 	}
-	diff(t, "a kind without objects", []any{}, viewer.must(200, "GET", view+"&kinds=EnvoyFilter", "").member(t, "objects"))
+	diff(t, "a kind without objects", []any{}, viewer.must(200, "GET", view+"&kinds=Sidecar", "").member(t, "objects"))
 
 	var allowed []string
 	for _, name := range callers {

@@ -345,3 +345,7 @@ const serviceBody = `{"metadata":{"name":"basket"},"spec":{"app":"basket","appLa
 
 // changedServiceBody changes the objects of both clusters. Those of the serving cluster depend only on the targetPort.
 var changedServiceBody = strings.Replace(serviceBody, `"port":8080`, `"port":8081,"targetPort":8081`, 1)
+
+// peerWarning is returned by the write that first enforces the clients of serviceBody.
+const peerWarning = "service basket: its pods can't call each other, because the service account of app basket is unknown. " +
+	"If they need to, give the app its own service account. Otherwise set peers: deny"

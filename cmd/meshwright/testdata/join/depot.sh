@@ -60,8 +60,6 @@ meshConfig:
     proxyMetadata:
       ISTIO_META_DNS_CAPTURE: "true"
   dnsRefreshRate: 2s
-  pathNormalization:
-    normalization: DECODE_AND_MERGE_SLASHES
   trustDomain: depot.example
 EOF
 
