@@ -358,7 +358,7 @@ func provokeHeldBackUpdate(t *testing.T) {
 	const remedy = "meshwright cluster accept"
 	waitForPage(t, r.url+"/status", "is held back", remedy, `"resources":0`)
 	waitForLine(t, func() string { return h.mustRun("", shopStatus...) }, "is held back", remedy)
-	waitForLine(t, func() string { return h.mustRun("", shopStatus...) }, "created", "ServiceEntry")
+	waitForLine(t, func() string { return h.mustRun("", shopStatus...) }, "created", "Gateway")
 	h.mustRun("", "cluster", "accept", "--held")
 	waitForPage(t, r.url+"/status", `"resources":7`)
 }
