@@ -46,7 +46,7 @@ func auditLogPatch(filter, message, rbacFilter, line string) *networking.EnvoyFi
 			},
 		}})
 	}
-	return inboundPatch(filter, message, object{
+	fields := object{
 		"access_log": []any{object{
 			"name":   "envoy.access_loggers.file",
 			"filter": object{"or_filter": object{"filters": rejections}},
@@ -56,7 +56,11 @@ func auditLogPatch(filter, message, rbacFilter, line string) *networking.EnvoyFi
 				"log_format": object{"text_format_source": object{"inline_string": line + "\n"}},
 			},
 		}},
-	})
+	}
+	if filter == "tcp_proxy" { // By default a connection is logged when it ends, which a pooled connection may never do.
+		fields["access_log_options"] = object{"access_log_flush_interval": "30s"}
+	}
+	return inboundPatch(filter, message, fields)
 }
 
 // inboundPatch merges fields into the configuration message of a network filter, in a sidecar's inbound listener.

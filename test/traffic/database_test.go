@@ -36,11 +36,14 @@ func TestDatabases(t *testing.T) {
 	startEtcd(t, members)
 	awaitOutput(t, web, psql(t, "orders-primary"+local, "CREATE TABLE orders (id serial)"), "")
 	awaitOutput(t, web, psql(t, "billing"+local, "SHOW cluster_name"), "billing-0")
-	awaitOutput(t, billing, etcdPut("etcd"+local), "OK")
+	for _, member := range members {
+		awaitOutput(t, billing, etcdPut(member.Hostname+".etcd-headless"+local), "OK")
+	}
 	peerURL := mesh.Expand(t, "http://etcd-0.etcd-headless"+local+":2380/version")
 	web.Expect(t, 200, "GET", peerURL)
 
 	m.Apply(t, runInit(t, manifests))
+	// The sidecar of web keeps its connections to etcd open, so the audit log must also show open connections.
 	documents := awaitClients(t, manifests, pods, 3, func() {
 		awaitOutput(t, web, psql(t, "orders-primary"+local, "SHOW cluster_name"), "orders-primary-0")
 		awaitOutput(t, web, psql(t, "orders-read"+local, "SHOW cluster_name"), "orders-read-0")
@@ -57,7 +60,7 @@ func TestDatabases(t *testing.T) {
 	for _, member := range members {
 		awaitRefusal(t, billing, etcdPut(member.Hostname+".etcd-headless"+local))
 	}
-	web.Expect(t, 403, "GET", peerURL)
+	awaitRefusal(t, web, "curl -s --fail-with-body "+peerURL)
 	for _, pod := range pods {
 		awaitOutput(t, pod, "curl -s localhost:15000/stats?filter=total_filter_chains_draining", "listener_manager.total_filter_chains_draining: 0")
 	}
@@ -142,7 +145,7 @@ func awaitOutput(t *testing.T, pod *mesh.Pod, command, want string) {
 // awaitRefusal repeats a command in a pod until a sidecar closes its connection or denies its request.
 func awaitRefusal(t *testing.T, pod *mesh.Pod, command string) {
 	t.Helper()
-	refusal := regexp.MustCompile("server closed the connection unexpectedly|RBAC: access denied")
+	refusal := regexp.MustCompile("server closed the connection unexpectedly|reset reason: connection termination|RBAC: access denied")
 	awaitRarely(t, "the refusal of "+command+" in "+pod.Name, func() error {
 		if out, err := pod.Command("bash", "-c", mesh.Expand(t, command)).CombinedOutput(); err == nil || !refusal.Match(out) {
 			return fmt.Errorf("got %q", out)

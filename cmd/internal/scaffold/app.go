@@ -131,7 +131,7 @@ func (g *group) hasOwnAccount(a *app) bool {
 }
 
 // addPeers keeps replication working for StatefulSets without a service account of their own. The audit log
-// is not enough for this, because it shows a TCP connection only when the connection ends.
+// is not enough for this, because some members call each other only after a failover.
 func (g *group) addPeers() {
 	for _, a := range g.apps {
 		if g.hasOwnAccount(a) || a.statefulPods == 0 || len(a.services) == 0 {
