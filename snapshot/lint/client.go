@@ -94,7 +94,8 @@ func missingClientWarnings(st *state.State, service *intent.Object) []plan.Probl
 			out = append(out, plan.Problem{Intent: o.Path, Message: "it has no ALLOW access point, so it may call nothing: list its calls in allow, or set its access to all"})
 		}
 	}
-	if isExposed := service.ServiceSpec().ExternalSupport; !isExposed && hasNoClient(st, service) && len(st.ServerClusters(service)) > 0 {
+	needsClient := hasNoClient(st, service) && !isForPeersOnly(st, service)
+	if isExposed := service.ServiceSpec().ExternalSupport; !isExposed && needsClient && len(st.ServerClusters(service)) > 0 {
 		out = append(out, plan.Problem{Intent: service.Path, Message: "no client is declared, so nobody inside the mesh may call it: declare one, or set its authorization to audit or open"})
 	} else if isExposed && st.RestrictsAddresses(service) && len(st.ClientsWithCIDRs(service.Path)) == 0 {
 		out = append(out, plan.Problem{Intent: service.Path, Message: "no client has cidrs, so with external.clientsOnly nobody outside the mesh may call it: declare one, or remove that field"})

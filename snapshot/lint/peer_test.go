@@ -44,3 +44,20 @@ func TestPeerWarningAppearsOnce(t *testing.T) {
 	expectWarnings(t, m, service(intent.AuthorizeClients, intent.PeersAllow, 81))
 	expectWarnings(t, m, service(intent.AuthorizeClients, intent.PeersDeny, 81))
 }
+
+// TestHeadlessServiceForPeers checks the usual pair of Services that a Helm chart creates for a StatefulSet.
+func TestHeadlessServiceForPeers(t *testing.T) {
+	m, path := fleettest.Clusters(t, 1), fleettest.ServicePath(0, 0)
+	group := fleettest.GroupSpec("shop", 0, 0)
+	group.ServiceAccounts = map[string]string{"server": "server"}
+	m.MustApply(t, fleettest.GroupOps(t, 0, group)...)
+	regular, headless := fleettest.ServiceSpec(0), fleettest.ServiceSpec(1)
+	regular.TargetPort = regular.Port
+	headless.Headless, headless.AppLabel, headless.Port, headless.TargetPort = true, regular.AppLabel, regular.Port, regular.Port
+
+	expectWarnings(t, m, []intent.Op{
+		fleettest.PutOp(t, path, regular),
+		fleettest.PutOp(t, path+"/clients/c", fleettest.ClientSpec()),
+		fleettest.PutOp(t, fleettest.ServicePath(0, 1), headless),
+	})
+}

@@ -40,6 +40,9 @@ func overlappingSelectorWarnings(st *state.State, service *intent.Object) []plan
 		if !limited || len(shared) == 0 {
 			continue
 		}
+		if limits && spec.App == theirs.App && (isForPeersOnly(st, service) || isForPeersOnly(st, other)) {
+			continue
+		}
 		if limits {
 			out = append(out, plan.NewProblem(service.Path, "%s has the same pods (namespace and appLabel) and ports %s: on these ports, a client of either may call both, and a DENY of either applies to both", other.Path, strings.Join(shared, ", ")))
 		} else {
@@ -47,6 +50,11 @@ func overlappingSelectorWarnings(st *state.State, service *intent.Object) []plan
 		}
 	}
 	return out
+}
+
+// isForPeersOnly reports whether a service only lets its pods find each other, like the headless Service of a StatefulSet.
+func isForPeersOnly(st *state.State, service *intent.Object) bool {
+	return service.ServiceSpec().Headless && hasNoClient(st, service) && plan.PeerAccessOf(st, service).IsAllowed
 }
 
 // nestedSelectorWarnings warns about a service whose pods are also selected by a service with fewer labels.
