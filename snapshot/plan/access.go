@@ -189,13 +189,14 @@ func clientAddresses(p *service, c *Client, out *report) *Addresses {
 	if !HasEastWestGateway(p.cluster) {
 		return a
 	}
+	services := p.servicesWithCommonPods()
 	if p.Ambient.IsServed() { // ztunnel drops a rule that asks for the server name
-		if p.Ambient.Plane == intent.Ambient || !p.hasRemoteClients && len(p.overlapping) == 0 {
+		if p.Ambient.Plane == intent.Ambient || !p.hasRemoteClients && len(services) == 1 {
 			return a
 		}
 		out.problem(c.Path, "ambient pods of the service don't accept it by its cidrs while sidecars of other clusters may call: they do with dataPlane ambient")
 	}
-	for _, in := range p.podServices() {
+	for _, in := range services {
 		a.ExceptHosts = slices.Concat(a.ExceptHosts, []string{p.state.GatewayHost(in)}, retainedHosts(p.state, in))
 	}
 	a.ExceptHosts = sorted.Unique(a.ExceptHosts)

@@ -2,6 +2,7 @@ package plan
 
 import (
 	"maps"
+	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
@@ -31,10 +32,13 @@ func PeerAccessOf(st *state.State, svc *intent.Object) PeerAccess {
 	return PeerAccess{IsAllowed: true}
 }
 
-// limitsPeers reports whether any service of the same pods denies peers, or has its own app as a client. The default
-// covers all ports of the pods, so it would bypass that limit.
+// limitsPeers reports whether any service of the group with common pods denies peers, or has its own app as a client.
+// The default covers all ports of the pods, so it would bypass that limit.
 func limitsPeers(st *state.State, svc *intent.Object) bool {
-	for _, other := range st.ServicesOfPods(st.PodsOf(svc)) {
+	for _, other := range append(slices.Collect(st.ServicesWithCommonPods(svc)), svc) {
+		if other.Path.Group() != svc.Path.Group() {
+			continue
+		}
 		if other.ServiceSpec().Peers == intent.PeersDeny {
 			return true
 		}

@@ -64,6 +64,17 @@ func (p *service) podServices() []*intent.Object {
 	return append([]*intent.Object{p.intent}, p.overlapping...)
 }
 
+// servicesWithCommonPods is like podServices, and includes the services that select a subset or a superset of the pods.
+func (p *service) servicesWithCommonPods() []*intent.Object {
+	services := []*intent.Object{p.intent}
+	for other := range p.state.ServicesWithCommonPods(p.intent) {
+		if _, runsHere := slices.BinarySearch(p.state.ServerClusters(other), p.cluster.Path); runsHere || p.isFormer {
+			services = append(services, other)
+		}
+	}
+	return services
+}
+
 // inRootNamespace reports whether the service runs in the root namespace of Istio on
 // this cluster. Policies there apply to matching pods in all namespaces, so none is
 // generated: it would affect other workloads.
@@ -136,7 +147,7 @@ func (pods *Pods) restrict(action intent.Action, op Operation) (Operation, bool)
 
 // hasAddressClient reports whether any service of the pods has a client with cidrs.
 func (p *service) hasAddressClient() bool {
-	for _, in := range p.podServices() {
+	for _, in := range p.servicesWithCommonPods() {
 		for o := range p.state.List(intent.KindClient, in.Path) {
 			if len(o.ClientSpec().CIDRs) > 0 {
 				return true

@@ -222,6 +222,41 @@ func TestPlaintextClient(t *testing.T) {
 	expect(identity{}, 8080, strict)
 }
 
+// narrowerServiceOps returns a second service, which selects only some pods of the first.
+func narrowerServiceOps(t *testing.T, st *state.State, peers string) []intent.Op {
+	group := *st.Get(fleettest.GroupPath(0)).GroupSpec()
+	group.AppLabels = map[string]map[string]string{"server": {"app": "server0", "role": "primary"}}
+	spec := fleettest.ServiceSpec(1)
+	spec.AppLabel, spec.Peers = "", peers
+	return []intent.Op{fleettest.PutOp(t, fleettest.GroupPath(0), &group), fleettest.PutOp(t, fleettest.ServicePath(0, 1), spec)}
+}
+
+func TestNarrowerServiceDeniesPeers(t *testing.T) {
+	for peers, want := range map[string]response.Cause{"": response.CausePeer, intent.PeersDeny: response.CauseNotAClient} {
+		m := storeWithAccounts(t)
+		m.MustApply(t, narrowerServiceOps(t, m.State(), peers)...)
+		if got := explainGet(t, m.State(), "server", "/"); got.Cause != want {
+			t.Errorf("with peers %q, a peer gets %+v, want the cause %s", peers, got, want)
+		}
+	}
+}
+
+func TestAddressRuleRefusesGatewayCallsToNarrowerService(t *testing.T) {
+	m, client := storeWithAccounts(t), fleettest.ClientSpec()
+	client.CIDRs = []string{"10.2.0.0/16"}
+	m.MustApply(t, narrowerServiceOps(t, m.State(), "")...)
+	m.MustApply(t, fleettest.PutOp(t, fleettest.ServicePath(0, 0)+"/clients/c", client), fleettest.PutOp(t, fleettest.ServicePath(0, 2), fleettest.ServiceSpec(2)))
+
+	got := ""
+	for _, p := range verdictAtPods(m.State(), identity{"cluster.local", "shop", "stranger"}, 8080).Allow {
+		got += describeVerdict(&p, "allowed")
+	}
+	const want = "calls are allowed if source.ip is 10.2.0.0/16 and connection.sni is not *_.svc0.shop.svc.cluster.local or *_.svc1.shop.svc.cluster.local"
+	if got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 func TestGroupClientCalls(t *testing.T) {
 	m := storeWithAccounts(t)
 	group := *m.State().Get(fleettest.GroupPath(0)).GroupSpec()
