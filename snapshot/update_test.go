@@ -159,9 +159,9 @@ func typeChangeTests(t *testing.T) []typeChangeTest {
 		{"accepted tokens", fleettest.PutOp(t, in, tokens), on("c7", "RequestAuthentication")},
 		{"external clients", fleettest.PutOp(t, in, &exposed), on("c7", "AuthorizationPolicy", "Gateway", "VirtualService")},
 		{"no mesh", fleettest.PutOp(t, fleettest.ServicePath(7, 5), withoutMesh), slices.Concat(
-			on("c7", "AuthorizationPolicy", "DestinationRule", "Gateway", "NetworkPolicy", "PeerAuthentication", "Service"),
+			on("c7", "AuthorizationPolicy", "DestinationRule", "EnvoyFilter", "Gateway", "NetworkPolicy", "PeerAuthentication", "Service"),
 			on("c8", "DestinationRule", "EndpointSlice", "EnvoyFilter", "Service", "ServiceEntry", "VirtualService"))},
-		{"headless", fleettest.PutOp(t, fleettest.ServicePath(7, 6), headless), nil},
+		{"headless", fleettest.PutOp(t, fleettest.ServicePath(7, 6), headless), on("c7", "AuthorizationPolicy", "EnvoyFilter")},
 		{"an outbound", fleettest.PutOp(t, tg+"/outbound-intents/o", api), on("c8", "ServiceEntry")},
 		{"an outbound through the egress gateway", fleettest.PutOp(t, tg+"/outbound-intents/o", &through), on("c8", "AuthorizationPolicy", "DestinationRule", "Gateway", "ServiceEntry", "VirtualService")},
 		{"a deleted outbound", fleettest.RemoveOp(tg + "/outbound-intents/o"), on("c8", "AuthorizationPolicy", "DestinationRule", "Gateway", "ServiceEntry", "VirtualService")},
@@ -171,7 +171,7 @@ func typeChangeTests(t *testing.T) []typeChangeTest {
 		{"another cluster for clients", fleettest.PutOp(t, fleettest.GroupPath(7), spread), on("c2", "DestinationRule", "EndpointSlice", "EnvoyFilter", "Namespace", "Service", "ServiceEntry", "Sidecar", "VirtualService")},
 		{"a deleted service", fleettest.RemoveOp(fleettest.ServicePath(7, 4)), slices.Concat(
 			on("c2", "DestinationRule", "EnvoyFilter", "ServiceEntry", "Sidecar", "VirtualService"),
-			on("c7", "AuthorizationPolicy", "DestinationRule", "Gateway", "PeerAuthentication"),
+			on("c7", "AuthorizationPolicy", "DestinationRule", "EnvoyFilter", "Gateway", "PeerAuthentication"),
 			on("c8", "DestinationRule", "EnvoyFilter", "ServiceEntry", "Sidecar", "VirtualService"))},
 	}
 }

@@ -27,7 +27,7 @@ var promises = []struct {
 }{
 	{
 		"client and server in one cluster",
-		[]string{"DestinationRule/service ISTIO_MUTUAL", "AuthorizationPolicy/allow", "PeerAuthentication STRICT", "VirtualService/service version-v2", "no Gateway", "no EnvoyFilter"},
+		[]string{"DestinationRule/service ISTIO_MUTUAL", "AuthorizationPolicy/allow", "PeerAuthentication STRICT", "VirtualService/service version-v2", "no Gateway", "no EnvoyFilter/main"},
 		map[string]string{"HTTP": "same-cluster-http", "GRPC": "same-cluster-grpc", "TCP": "same-cluster-tcp", "TLS": "same-cluster-tls"},
 	},
 	{
