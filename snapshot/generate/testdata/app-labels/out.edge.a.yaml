@@ -148,6 +148,8 @@ metadata:
   name: mw-shop-prod-api-service-wzzhdf5fmhoqgms6
   namespace: shop
 spec:
+  exportTo:
+  - shop
   hosts:
   - api.shop.svc.cluster.local
   http:
@@ -216,6 +218,26 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
   labels:
     app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-api-peers-qk5ancdoatv5rj55
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/api
+  selector:
+    matchLabels:
+      name: api
+      release: a
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+  labels:
+    app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-api-web-allow-rwmoonxgkt76uhi5
   namespace: shop
 spec:
@@ -270,6 +292,14 @@ spec:
     ports:
     - port: 5432
       protocol: TCP
+  - from:
+    - namespaceSelector:
+        matchLabels:
+          kubernetes.io/metadata.name: shop
+      podSelector:
+        matchLabels:
+          name: db
+          release: a
   podSelector:
     matchLabels:
       name: db

@@ -64,10 +64,6 @@ metadata:
   namespace: shop
 spec:
   host: cart.shop.svc.cluster.local
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
-      sni: cart.shop.svc.cluster.local
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -203,7 +199,7 @@ spec:
               log_format:
                 text_format_source:
                   inline_string: |
-                    [%START_TIME%] meshwright audit: would refuse %DOWNSTREAM_PEER_URI_SAN% from %DOWNSTREAM_REMOTE_ADDRESS_WITHOUT_PORT% at port %DOWNSTREAM_LOCAL_PORT%: %REQ(:METHOD)% %REQ(:PATH)%
+                    [%START_TIME%] meshwright audit: would refuse %DOWNSTREAM_PEER_URI_SAN% from %DOWNSTREAM_REMOTE_ADDRESS_WITHOUT_PORT% to shop/server at port %DOWNSTREAM_LOCAL_PORT%: %REQ(:METHOD)% %REQ(:PATH)%
               path: /dev/stdout
   - applyTo: NETWORK_FILTER
     match:
@@ -245,7 +241,7 @@ spec:
               log_format:
                 text_format_source:
                   inline_string: |
-                    [%START_TIME%] meshwright audit: would refuse %DOWNSTREAM_PEER_URI_SAN% from %DOWNSTREAM_REMOTE_ADDRESS_WITHOUT_PORT% at port %DOWNSTREAM_LOCAL_PORT%
+                    [%START_TIME%] meshwright audit: would refuse %DOWNSTREAM_PEER_URI_SAN% from %DOWNSTREAM_REMOTE_ADDRESS_WITHOUT_PORT% to shop/server at port %DOWNSTREAM_LOCAL_PORT%
               path: /dev/stdout
   workloadSelector:
     labels:
@@ -287,6 +283,10 @@ spec:
     - source:
         principals:
         - cluster.local/ns/shop/sa/ops
+    to:
+    - operation:
+        ports:
+        - "80"
   selector:
     matchLabels:
       app: cart
@@ -366,6 +366,8 @@ spec:
         - GET
         paths:
         - /items/*
+        ports:
+        - "80"
   selector:
     matchLabels:
       app: cart
@@ -381,9 +383,6 @@ metadata:
   namespace: shop
 spec:
   host: db.shop.svc.cluster.local
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1alpha3
 kind: EnvoyFilter
@@ -436,7 +435,7 @@ spec:
               log_format:
                 text_format_source:
                   inline_string: |
-                    [%START_TIME%] meshwright audit: would refuse %DOWNSTREAM_PEER_URI_SAN% from %DOWNSTREAM_REMOTE_ADDRESS_WITHOUT_PORT% at port %DOWNSTREAM_LOCAL_PORT%: %REQ(:METHOD)% %REQ(:PATH)%
+                    [%START_TIME%] meshwright audit: would refuse %DOWNSTREAM_PEER_URI_SAN% from %DOWNSTREAM_REMOTE_ADDRESS_WITHOUT_PORT% to shop/server at port %DOWNSTREAM_LOCAL_PORT%: %REQ(:METHOD)% %REQ(:PATH)%
               path: /dev/stdout
   - applyTo: NETWORK_FILTER
     match:
@@ -478,7 +477,7 @@ spec:
               log_format:
                 text_format_source:
                   inline_string: |
-                    [%START_TIME%] meshwright audit: would refuse %DOWNSTREAM_PEER_URI_SAN% from %DOWNSTREAM_REMOTE_ADDRESS_WITHOUT_PORT% at port %DOWNSTREAM_LOCAL_PORT%
+                    [%START_TIME%] meshwright audit: would refuse %DOWNSTREAM_PEER_URI_SAN% from %DOWNSTREAM_REMOTE_ADDRESS_WITHOUT_PORT% to shop/server at port %DOWNSTREAM_LOCAL_PORT%
               path: /dev/stdout
   workloadSelector:
     labels:

@@ -167,6 +167,10 @@ spec:
     - source:
         principals:
         - cluster.local/ns/shop/sa/everything
+    to:
+    - operation:
+        ports:
+        - "80"
   selector:
     matchLabels:
       app: cart

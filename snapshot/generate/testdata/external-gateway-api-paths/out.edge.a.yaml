@@ -26,6 +26,37 @@ spec:
     tls:
       mode: ISTIO_MUTUAL
 ---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+    meshwright.io/policy-filter: "true"
+  name: mw-shop-prod-api-paths-er2fadv4hhdqr2xa
+  namespace: shop
+spec:
+  configPatches:
+  - applyTo: NETWORK_FILTER
+    match:
+      context: SIDECAR_INBOUND
+      listener:
+        filterChain:
+          filter:
+            name: envoy.filters.network.http_connection_manager
+    patch:
+      operation: MERGE
+      value:
+        typed_config:
+          '@type': type.googleapis.com/envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager
+          merge_slashes: true
+          normalize_path: true
+          path_with_escaped_slashes_action: REJECT_REQUEST
+  workloadSelector:
+    labels:
+      app: api
+---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
@@ -350,6 +381,8 @@ metadata:
   name: mw-shop-prod-pages-service-t4xnqhwiejvudbk4
   namespace: shop
 spec:
+  exportTo:
+  - shop
   hosts:
   - pages.shop.svc.cluster.local
   http:
@@ -535,6 +568,14 @@ spec:
   hosts:
   - help.example.com
   http:
+  - directResponse:
+      status: 400
+    match:
+    - headers:
+        :path:
+          regex: (/search)([/?].*)?
+      uri:
+        regex: .*%(2[fF]|5[cC]).*
   - match:
     - headers:
         :path:
@@ -558,6 +599,8 @@ metadata:
   name: mw-shop-prod-search-service-x3zdganndyqj3gzo
   namespace: shop
 spec:
+  exportTo:
+  - shop
   hosts:
   - search.shop.svc.cluster.local
   http:
@@ -571,6 +614,37 @@ spec:
         host: search.shop.svc.cluster.local
         port:
           number: 8080
+---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/search
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+    meshwright.io/policy-filter: "true"
+  name: mw-shop-prod-search-paths-o6mwfolb3igsxile
+  namespace: shop
+spec:
+  configPatches:
+  - applyTo: NETWORK_FILTER
+    match:
+      context: SIDECAR_INBOUND
+      listener:
+        filterChain:
+          filter:
+            name: envoy.filters.network.http_connection_manager
+    patch:
+      operation: MERGE
+      value:
+        typed_config:
+          '@type': type.googleapis.com/envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager
+          merge_slashes: true
+          normalize_path: true
+          path_with_escaped_slashes_action: REJECT_REQUEST
+  workloadSelector:
+    labels:
+      app: search
 ---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication

@@ -86,6 +86,17 @@ spec:
   hosts:
   - www.example.com
   http:
+  - directResponse:
+      status: 400
+    match:
+    - headers:
+        :path:
+          regex: (/api)([/?].*)?
+      uri:
+        regex: .*%(2[fF]|5[cC]).*
+      withoutHeaders:
+        :path:
+          regex: (/api/cart)([/?].*)?
   - match:
     - headers:
         :path:
@@ -255,6 +266,8 @@ metadata:
   name: mw-shop-prod-pages-service-t4xnqhwiejvudbk4
   namespace: shop
 spec:
+  exportTo:
+  - shop
   hosts:
   - pages.shop.svc.cluster.local
   http:

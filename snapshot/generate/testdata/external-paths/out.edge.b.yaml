@@ -86,6 +86,14 @@ spec:
   hosts:
   - www.example.com
   http:
+  - directResponse:
+      status: 400
+    match:
+    - headers:
+        :path:
+          regex: (/api/cart)([/?].*)?
+      uri:
+        regex: .*%(2[fF]|5[cC]).*
   - match:
     - headers:
         :path:

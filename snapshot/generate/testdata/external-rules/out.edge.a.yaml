@@ -105,6 +105,8 @@ metadata:
   name: mw-shop-prod-web-service-vew6eb4vdbvgq3bh
   namespace: shop
 spec:
+  exportTo:
+  - shop
   hosts:
   - web.shop.svc.cluster.local
   http:

@@ -253,6 +253,8 @@ metadata:
   name: mw-shop-prod-cart-service-yu4avm2zndxcx7nd
   namespace: shop
 spec:
+  exportTo:
+  - shop
   hosts:
   - cart.shop.svc.cluster.local
   http:
@@ -422,6 +424,25 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
   labels:
     app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-cart-peers-ixhel3ccgr24x2wv
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/cart
+  selector:
+    matchLabels:
+      app: cart
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+  labels:
+    app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-cart-web-allow-mdhqecotl4u7wah5
   namespace: shop
 spec:
@@ -430,6 +451,10 @@ spec:
     - source:
         principals:
         - cluster.local/ns/shop/sa/web
+    to:
+    - operation:
+        ports:
+        - "8080"
   selector:
     matchLabels:
       app: cart

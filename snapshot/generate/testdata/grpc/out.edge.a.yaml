@@ -53,6 +53,37 @@ spec:
     tls:
       mode: AUTO_PASSTHROUGH
 ---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+    meshwright.io/policy-filter: "true"
+  name: mw-shop-prod-reviews-paths-jjypnqtsbrr3jh4g
+  namespace: shop
+spec:
+  configPatches:
+  - applyTo: NETWORK_FILTER
+    match:
+      context: SIDECAR_INBOUND
+      listener:
+        filterChain:
+          filter:
+            name: envoy.filters.network.http_connection_manager
+    patch:
+      operation: MERGE
+      value:
+        typed_config:
+          '@type': type.googleapis.com/envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager
+          merge_slashes: true
+          normalize_path: true
+          path_with_escaped_slashes_action: REJECT_REQUEST
+  workloadSelector:
+    labels:
+      app: reviews
+---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:

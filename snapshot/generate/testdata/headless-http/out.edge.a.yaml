@@ -330,6 +330,11 @@ spec:
     - source:
         principals:
         - cluster.local/ns/shop/sa/*
+    to:
+    - operation:
+        ports:
+        - "7000"
+        - "8080"
   selector:
     matchLabels:
       app: reviews

@@ -167,6 +167,29 @@ spec:
     - source:
         principals:
         - center.example/ns/shop/sa/office
+    to:
+    - operation:
+        ports:
+        - "8080"
+  selector:
+    matchLabels:
+      app: printer
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-printer-peers-2ej4bkidvz727usa
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/printer
   selector:
     matchLabels:
       app: printer
@@ -186,6 +209,10 @@ spec:
     - source:
         principals:
         - cluster.local/ns/shop/sa/till
+    to:
+    - operation:
+        ports:
+        - "8080"
   selector:
     matchLabels:
       app: printer

@@ -135,12 +135,57 @@ spec:
     - source:
         principals:
         - cluster.local/ns/shop/sa/far
+    to:
+    - operation:
+        ports:
+        - "80"
   targetRefs:
   - kind: Service
     name: headless
   - group: networking.istio.io
     kind: ServiceEntry
     name: mw-shop-prod-headless-i4t3zbqsgau6g2nw
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-headless-peers-mzpjdgemuiqhlbrn
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/server
+  targetRefs:
+  - kind: Service
+    name: headless
+  - group: networking.istio.io
+    kind: ServiceEntry
+    name: mw-shop-prod-headless-i4t3zbqsgau6g2nw
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-headless-peers-rs6yzdy34g2czks3
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/server
+  selector:
+    matchLabels:
+      app: headless
 ---
 apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
@@ -204,6 +249,13 @@ spec:
     ports:
     - port: 8080
       protocol: TCP
+  - from:
+    - namespaceSelector:
+        matchLabels:
+          kubernetes.io/metadata.name: shop
+      podSelector:
+        matchLabels:
+          app: legacy
   podSelector:
     matchLabels:
       app: legacy
@@ -398,6 +450,51 @@ spec:
     - source:
         principals:
         - cluster.local/ns/shop/sa/near
+    to:
+    - operation:
+        ports:
+        - "80"
+  targetRefs:
+  - kind: Service
+    name: local
+  - group: networking.istio.io
+    kind: ServiceEntry
+    name: mw-shop-prod-local-zp2ppqd4hmfy5tg4
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/local
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-local-peers-722tnfngiu5fzdmr
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/server
+  selector:
+    matchLabels:
+      app: local
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/local
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-local-peers-iv7yyubqlbt47iul
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/server
   targetRefs:
   - kind: Service
     name: local
@@ -758,6 +855,32 @@ spec:
     - source:
         principals:
         - cluster.local/ns/shop/sa/near
+    to:
+    - operation:
+        ports:
+        - "80"
+  targetRefs:
+  - kind: Service
+    name: public
+  - group: networking.istio.io
+    kind: ServiceEntry
+    name: mw-shop-prod-public-ilcssc6ey2n3tilu
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-public-peers-jxotcdl3uf3max6a
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/server
   targetRefs:
   - kind: Service
     name: public
@@ -980,6 +1103,47 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
   labels:
     app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-remote-peers-7upyfno7sb34o3bv
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/server
+  targetRefs:
+  - kind: Service
+    name: remote
+  - group: networking.istio.io
+    kind: ServiceEntry
+    name: mw-shop-prod-remote-p5ij44sjwfqs7ww4
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-remote-peers-ii7t3cnjceqpt4el
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/server
+  selector:
+    matchLabels:
+      app: remote
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
+  labels:
+    app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-remote-waypoint-asht7ltotzzbqbp6
   namespace: shop
 spec:
@@ -1103,12 +1267,57 @@ spec:
     - source:
         principals:
         - cluster.local/ns/shop/sa/far
+    to:
+    - operation:
+        ports:
+        - "80"
   targetRefs:
   - kind: Service
     name: spread
   - group: networking.istio.io
     kind: ServiceEntry
     name: mw-shop-prod-spread-wqwsnqynfyhzaztx
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-spread-peers-2lz4fhrv7mhyx7hy
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/spread
+  targetRefs:
+  - kind: Service
+    name: spread
+  - group: networking.istio.io
+    kind: ServiceEntry
+    name: mw-shop-prod-spread-wqwsnqynfyhzaztx
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-spread-peers-j3rrnic5g3x6ziek
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/spread
+  selector:
+    matchLabels:
+      app: spread
 ---
 apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy

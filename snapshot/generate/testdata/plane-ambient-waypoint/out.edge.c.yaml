@@ -158,6 +158,47 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
   labels:
     app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-spread-peers-2lz4fhrv7mhyx7hy
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/spread
+  targetRefs:
+  - kind: Service
+    name: spread
+  - group: networking.istio.io
+    kind: ServiceEntry
+    name: mw-shop-prod-spread-wqwsnqynfyhzaztx
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-spread-peers-j3rrnic5g3x6ziek
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/spread
+  selector:
+    matchLabels:
+      app: spread
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+  labels:
+    app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-spread-waypoint-kio5vciq4sf5ml6k
   namespace: shop
 spec:

@@ -100,6 +100,29 @@ spec:
     - source:
         principals:
         - cluster.local/ns/shop/sa/far
+    to:
+    - operation:
+        ports:
+        - "8080"
+  selector:
+    matchLabels:
+      app: headless
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-headless-peers-rs6yzdy34g2czks3
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/server
   selector:
     matchLabels:
       app: headless
@@ -143,6 +166,13 @@ spec:
     ports:
     - port: 8080
       protocol: TCP
+  - from:
+    - namespaceSelector:
+        matchLabels:
+          kubernetes.io/metadata.name: shop
+      podSelector:
+        matchLabels:
+          app: legacy
   podSelector:
     matchLabels:
       app: legacy
@@ -238,6 +268,29 @@ spec:
     - source:
         principals:
         - cluster.local/ns/shop/sa/near
+    to:
+    - operation:
+        ports:
+        - "8080"
+  selector:
+    matchLabels:
+      app: local
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/local
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-local-peers-722tnfngiu5fzdmr
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/server
   selector:
     matchLabels:
       app: local
@@ -471,6 +524,29 @@ spec:
     - source:
         principals:
         - cluster.local/ns/shop/sa/near
+    to:
+    - operation:
+        ports:
+        - "8080"
+  selector:
+    matchLabels:
+      app: public
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-public-peers-v4xt753pdpp3dbjc
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/server
   selector:
     matchLabels:
       app: public
@@ -588,6 +664,25 @@ spec:
     matchLabels:
       app: remote
 ---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-remote-peers-ii7t3cnjceqpt4el
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/server
+  selector:
+    matchLabels:
+      app: remote
+---
 apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
@@ -677,6 +772,29 @@ spec:
     - source:
         principals:
         - cluster.local/ns/shop/sa/far
+    to:
+    - operation:
+        ports:
+        - "8080"
+  selector:
+    matchLabels:
+      app: spread
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-spread-peers-j3rrnic5g3x6ziek
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/spread
   selector:
     matchLabels:
       app: spread

@@ -48,9 +48,6 @@ metadata:
   namespace: shop
 spec:
   host: cart.shop.svc.cluster.local
-  trafficPolicy:
-    tls:
-      mode: ISTIO_MUTUAL
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule

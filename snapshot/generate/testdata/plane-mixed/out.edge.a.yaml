@@ -166,6 +166,10 @@ spec:
     - source:
         principals:
         - cluster.local/ns/shop/sa/far
+    to:
+    - operation:
+        ports:
+        - "80"
   targetRefs:
   - kind: Service
     name: headless
@@ -188,6 +192,51 @@ spec:
     - source:
         principals:
         - cluster.local/ns/shop/sa/far
+    to:
+    - operation:
+        ports:
+        - "8080"
+  selector:
+    matchLabels:
+      app: headless
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-headless-peers-mzpjdgemuiqhlbrn
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/server
+  targetRefs:
+  - kind: Service
+    name: headless
+  - group: networking.istio.io
+    kind: ServiceEntry
+    name: mw-shop-prod-headless-i4t3zbqsgau6g2nw
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-headless-peers-rs6yzdy34g2czks3
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/server
   selector:
     matchLabels:
       app: headless
@@ -254,6 +303,13 @@ spec:
     ports:
     - port: 8080
       protocol: TCP
+  - from:
+    - namespaceSelector:
+        matchLabels:
+          kubernetes.io/metadata.name: shop
+      podSelector:
+        matchLabels:
+          app: legacy
   podSelector:
     matchLabels:
       app: legacy
@@ -414,6 +470,10 @@ spec:
     - source:
         principals:
         - cluster.local/ns/shop/sa/near
+    to:
+    - operation:
+        ports:
+        - "80"
   targetRefs:
   - kind: Service
     name: local
@@ -436,9 +496,54 @@ spec:
     - source:
         principals:
         - cluster.local/ns/shop/sa/near
+    to:
+    - operation:
+        ports:
+        - "8080"
   selector:
     matchLabels:
       app: local
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/local
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-local-peers-722tnfngiu5fzdmr
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/server
+  selector:
+    matchLabels:
+      app: local
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/local
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-local-peers-iv7yyubqlbt47iul
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/server
+  targetRefs:
+  - kind: Service
+    name: local
+  - group: networking.istio.io
+    kind: ServiceEntry
+    name: mw-shop-prod-local-zp2ppqd4hmfy5tg4
 ---
 apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
@@ -796,6 +901,10 @@ spec:
     - source:
         principals:
         - cluster.local/ns/shop/sa/near
+    to:
+    - operation:
+        ports:
+        - "80"
   targetRefs:
   - kind: Service
     name: public
@@ -818,6 +927,55 @@ spec:
     - source:
         principals:
         - cluster.local/ns/shop/sa/near
+    to:
+    - operation:
+        ports:
+        - "8080"
+    when:
+    - key: remote.ip
+      notValues:
+      - 0.0.0.0
+  selector:
+    matchLabels:
+      app: public
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-public-peers-jxotcdl3uf3max6a
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/server
+  targetRefs:
+  - kind: Service
+    name: public
+  - group: networking.istio.io
+    kind: ServiceEntry
+    name: mw-shop-prod-public-ilcssc6ey2n3tilu
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-public-peers-v4xt753pdpp3dbjc
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/server
     when:
     - key: remote.ip
       notValues:
@@ -964,6 +1122,37 @@ spec:
     tls:
       mode: AUTO_PASSTHROUGH
 ---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+    meshwright.io/policy-filter: "true"
+  name: mw-shop-prod-remote-paths-7u77rc66jirm3vej
+  namespace: shop
+spec:
+  configPatches:
+  - applyTo: NETWORK_FILTER
+    match:
+      context: SIDECAR_INBOUND
+      listener:
+        filterChain:
+          filter:
+            name: envoy.filters.network.http_connection_manager
+    patch:
+      operation: MERGE
+      value:
+        typed_config:
+          '@type': type.googleapis.com/envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager
+          merge_slashes: true
+          normalize_path: true
+          path_with_escaped_slashes_action: REJECT_REQUEST
+  workloadSelector:
+    labels:
+      app: remote
+---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
@@ -1095,6 +1284,47 @@ spec:
   - group: networking.istio.io
     kind: ServiceEntry
     name: mw-shop-prod-remote-p5ij44sjwfqs7ww4
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-remote-peers-7upyfno7sb34o3bv
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/server
+  targetRefs:
+  - kind: Service
+    name: remote
+  - group: networking.istio.io
+    kind: ServiceEntry
+    name: mw-shop-prod-remote-p5ij44sjwfqs7ww4
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-remote-peers-ii7t3cnjceqpt4el
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/server
+  selector:
+    matchLabels:
+      app: remote
 ---
 apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
@@ -1257,6 +1487,10 @@ spec:
     - source:
         principals:
         - cluster.local/ns/shop/sa/far
+    to:
+    - operation:
+        ports:
+        - "80"
   targetRefs:
   - kind: Service
     name: spread
@@ -1279,6 +1513,51 @@ spec:
     - source:
         principals:
         - cluster.local/ns/shop/sa/far
+    to:
+    - operation:
+        ports:
+        - "8080"
+  selector:
+    matchLabels:
+      app: spread
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-spread-peers-2lz4fhrv7mhyx7hy
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/spread
+  targetRefs:
+  - kind: Service
+    name: spread
+  - group: networking.istio.io
+    kind: ServiceEntry
+    name: mw-shop-prod-spread-wqwsnqynfyhzaztx
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-spread-peers-j3rrnic5g3x6ziek
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/spread
   selector:
     matchLabels:
       app: spread

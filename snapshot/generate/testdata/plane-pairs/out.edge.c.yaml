@@ -63,6 +63,8 @@ metadata:
   name: mw-shop-prod-cart-service-yu4avm2zndxcx7nd
   namespace: shop
 spec:
+  exportTo:
+  - shop
   hosts:
   - cart.shop.svc.cluster.local
   http:

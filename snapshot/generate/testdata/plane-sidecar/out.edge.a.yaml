@@ -90,6 +90,29 @@ spec:
     - source:
         principals:
         - cluster.local/ns/shop/sa/far
+    to:
+    - operation:
+        ports:
+        - "8080"
+  selector:
+    matchLabels:
+      app: headless
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-headless-peers-rs6yzdy34g2czks3
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/server
   selector:
     matchLabels:
       app: headless
@@ -133,6 +156,13 @@ spec:
     ports:
     - port: 8080
       protocol: TCP
+  - from:
+    - namespaceSelector:
+        matchLabels:
+          kubernetes.io/metadata.name: shop
+      podSelector:
+        matchLabels:
+          app: legacy
   podSelector:
     matchLabels:
       app: legacy
@@ -221,6 +251,8 @@ metadata:
   name: mw-shop-prod-local-service-a2ibpq2aclotbnsa
   namespace: shop
 spec:
+  exportTo:
+  - shop
   hosts:
   - local.shop.svc.cluster.local
   http:
@@ -322,6 +354,29 @@ spec:
     - source:
         principals:
         - cluster.local/ns/shop/sa/near
+    to:
+    - operation:
+        ports:
+        - "8080"
+  selector:
+    matchLabels:
+      app: local
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/local
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-local-peers-722tnfngiu5fzdmr
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/server
   selector:
     matchLabels:
       app: local
@@ -628,6 +683,29 @@ spec:
     - source:
         principals:
         - cluster.local/ns/shop/sa/near
+    to:
+    - operation:
+        ports:
+        - "8080"
+  selector:
+    matchLabels:
+      app: public
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-public-peers-v4xt753pdpp3dbjc
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/server
   selector:
     matchLabels:
       app: public
@@ -689,6 +767,37 @@ spec:
       protocol: TLS
     tls:
       mode: AUTO_PASSTHROUGH
+---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+    meshwright.io/policy-filter: "true"
+  name: mw-shop-prod-remote-paths-7u77rc66jirm3vej
+  namespace: shop
+spec:
+  configPatches:
+  - applyTo: NETWORK_FILTER
+    match:
+      context: SIDECAR_INBOUND
+      listener:
+        filterChain:
+          filter:
+            name: envoy.filters.network.http_connection_manager
+    patch:
+      operation: MERGE
+      value:
+        typed_config:
+          '@type': type.googleapis.com/envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager
+          merge_slashes: true
+          normalize_path: true
+          path_with_escaped_slashes_action: REJECT_REQUEST
+  workloadSelector:
+    labels:
+      app: remote
 ---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication
@@ -755,6 +864,25 @@ spec:
         - /items/secret
         - /items/secret/*
         - /items/secret;*
+  selector:
+    matchLabels:
+      app: remote
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-remote-peers-ii7t3cnjceqpt4el
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/server
   selector:
     matchLabels:
       app: remote
@@ -838,6 +966,29 @@ spec:
     - source:
         principals:
         - cluster.local/ns/shop/sa/far
+    to:
+    - operation:
+        ports:
+        - "8080"
+  selector:
+    matchLabels:
+      app: spread
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-spread-peers-j3rrnic5g3x6ziek
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/spread
   selector:
     matchLabels:
       app: spread

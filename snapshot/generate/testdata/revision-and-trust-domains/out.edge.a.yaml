@@ -123,6 +123,26 @@ metadata:
   labels:
     app.kubernetes.io/managed-by: meshwright
     istio.io/rev: canary
+  name: mw-shop-prod-reviews-peers-f7pby6ama2vdnpag
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/reviews
+  selector:
+    matchLabels:
+      app: reviews
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+    istio.io/rev: canary
   name: mw-shop-prod-reviews-web-allow-kwh7n3jk2ucq6jif
   namespace: shop
 spec:

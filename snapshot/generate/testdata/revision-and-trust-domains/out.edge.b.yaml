@@ -212,6 +212,8 @@ metadata:
   name: mw-shop-prod-reviews-service-pq5pyyhs65v7rwem
   namespace: shop
 spec:
+  exportTo:
+  - shop
   hosts:
   - reviews.shop.svc.b.local
   http:
@@ -286,6 +288,25 @@ metadata:
 spec:
   mtls:
     mode: STRICT
+  selector:
+    matchLabels:
+      app: reviews
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-reviews-peers-f7pby6ama2vdnpag
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/reviews
   selector:
     matchLabels:
       app: reviews

@@ -254,6 +254,9 @@ metadata:
   name: mw-shop-prod-reviews-service-pq5pyyhs65v7rwem
   namespace: shop
 spec:
+  exportTo:
+  - front
+  - shop
   hosts:
   - reviews.shop.svc.cluster.local
   http:
@@ -356,6 +359,10 @@ spec:
     - source:
         principals:
         - cluster.local/ns/front/sa/*
+    to:
+    - operation:
+        ports:
+        - "9080"
   selector:
     matchLabels:
       app: reviews

@@ -72,6 +72,8 @@ metadata:
   name: mw-shop-prod-reviews-service-pq5pyyhs65v7rwem
   namespace: shop
 spec:
+  exportTo:
+  - shop
   hosts:
   - reviews.shop.svc.cluster.local
   http:
@@ -116,6 +118,10 @@ spec:
     - source:
         principals:
         - cluster.local/ns/front/sa/*
+    to:
+    - operation:
+        ports:
+        - "9080"
   selector:
     matchLabels:
       app: reviews

@@ -81,6 +81,8 @@ metadata:
   name: mw-shop-prod-reviews-service-pq5pyyhs65v7rwem
   namespace: shop
 spec:
+  exportTo:
+  - shop
   hosts:
   - reviews.shop.svc.cluster.local
   http:
@@ -132,6 +134,10 @@ spec:
     - source:
         principals:
         - cluster.local/ns/shop/sa/*
+    to:
+    - operation:
+        ports:
+        - "9080"
   selector:
     matchLabels:
       app: reviews

@@ -360,6 +360,10 @@ metadata:
   name: mw-shop-prod-reviews-service-pq5pyyhs65v7rwem
   namespace: shop
 spec:
+  exportTo:
+  - back
+  - front
+  - shop
   hosts:
   - reviews.shop.svc.cluster.local
   http:

@@ -81,6 +81,8 @@ metadata:
   name: mw-shop-prod-reviews-service-pq5pyyhs65v7rwem
   namespace: shop
 spec:
+  exportTo:
+  - shop
   hosts:
   - reviews.shop.svc.cluster.local
   - reviews.shop.svc
@@ -137,6 +139,10 @@ spec:
     - source:
         principals:
         - cluster.local/ns/front/sa/*
+    to:
+    - operation:
+        ports:
+        - "8080"
   selector:
     matchLabels:
       app: reviews

@@ -414,6 +414,9 @@ metadata:
   name: mw-shop-prod-reviews-service-pq5pyyhs65v7rwem
   namespace: shop
 spec:
+  exportTo:
+  - front
+  - shop
   hosts:
   - reviews.shop.svc.cluster.local
   http:

@@ -133,6 +133,25 @@ metadata:
     meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer
   labels:
     app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-printer-peers-2ej4bkidvz727usa
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/printer
+  selector:
+    matchLabels:
+      app: printer
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer
+  labels:
+    app.kubernetes.io/managed-by: meshwright
   name: mw-retail-prod-printer-till-allow-vo2si6s2llknmgft
   namespace: shop
 spec:
@@ -141,6 +160,10 @@ spec:
     - source:
         principals:
         - cluster.local/ns/shop/sa/till
+    to:
+    - operation:
+        ports:
+        - "8080"
   selector:
     matchLabels:
       app: printer
@@ -184,6 +207,13 @@ spec:
     ports:
     - port: 8080
       protocol: TCP
+  - from:
+    - namespaceSelector:
+        matchLabels:
+          kubernetes.io/metadata.name: shop
+      podSelector:
+        matchLabels:
+          app: scale
   podSelector:
     matchLabels:
       app: scale

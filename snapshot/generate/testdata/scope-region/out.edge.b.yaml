@@ -231,6 +231,8 @@ metadata:
   name: mw-retail-prod-stock-service-etl5ceg43c534kgd
   namespace: shop
 spec:
+  exportTo:
+  - shop
   hosts:
   - stock.shop.svc.cluster.local
   http:
@@ -342,6 +344,25 @@ metadata:
     meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
   labels:
     app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-stock-peers-cquffkxkagottco6
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/stock
+  selector:
+    matchLabels:
+      app: stock
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
+  labels:
+    app.kubernetes.io/managed-by: meshwright
   name: mw-retail-prod-stock-till-allow-dj24u5fevdl4ah6o
   namespace: shop
 spec:
@@ -350,6 +371,10 @@ spec:
     - source:
         principals:
         - a.example/ns/shop/sa/till
+    to:
+    - operation:
+        ports:
+        - "8080"
   selector:
     matchLabels:
       app: stock

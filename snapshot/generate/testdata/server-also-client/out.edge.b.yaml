@@ -183,6 +183,8 @@ metadata:
   name: mw-shop-prod-reviews-service-pq5pyyhs65v7rwem
   namespace: shop
 spec:
+  exportTo:
+  - shop
   hosts:
   - reviews.shop.svc.cluster.local
   http:

@@ -84,6 +84,10 @@ spec:
     - source:
         principals:
         - cluster.local/ns/shop/sa/*
+    to:
+    - operation:
+        ports:
+        - "9080"
   selector:
     matchLabels:
       app: reviews
