@@ -356,7 +356,7 @@ func callShares(p *service, to Destination, servers []Endpoint) []CallShare {
 	if p.IsInMesh && hasRemoteEndpoint(servers) {
 		share.TLSMode = intent.TLSMutual
 	}
-	isWeighted := len(servers) > 1 && (p.Locality.Mode == "weighted" || p.Locality.Mode == "none" && servers[0].IsLocal())
+	isWeighted := len(servers) > 1 && p.Locality.Mode == "weighted"
 	switch {
 	case to.Host == memberHost(p.Name, p.Namespace):
 		share.Clusters = [][]intent.Path{{p.cluster.Path}}
@@ -366,6 +366,9 @@ func callShares(p *service, to Destination, servers []Endpoint) []CallShare {
 		return []CallShare{share}
 	case !isWeighted:
 		share.Clusters = failoverOrder(p, servers)
+		if selected.cluster == intent.OtherClustersFirst {
+			slices.Reverse(share.Clusters)
+		}
 		return []CallShare{share}
 	}
 	var weights []int
@@ -401,10 +404,9 @@ func failoverOrder(p *service, servers []Endpoint) [][]intent.Path {
 	for _, s := range servers {
 		priority := 0
 		switch {
-		case policy.Mode != "local-first":
 		case s.IsLocal():
 			priority = -1
-		default:
+		case policy.Mode == "local-first":
 			priority = localityPriority(localityName(p.clusterSpec), s.Locality, policy.Failover)
 		}
 		byPriority[priority] = append(byPriority[priority], s.Cluster)

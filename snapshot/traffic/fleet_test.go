@@ -11,6 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/routing"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/state"
@@ -27,6 +28,29 @@ func TestLikeClusters(t *testing.T) {
 	}
 	for _, seed := range seeds.New(n) {
 		t.Run(fmt.Sprint("RAPID_SEED=", seed), func(t *testing.T) { checkLikeClusters(t, fleettest.SeededDice(seed)) })
+	}
+}
+
+// TestLikeClustersWithoutLocality checks like clusters that spread their calls evenly over each other.
+func TestLikeClustersWithoutLocality(t *testing.T) {
+	m, group := fleettest.Clusters(t, minKind+1), fleettest.GroupSpec("shop", 0, 0)
+	for i := range minKind {
+		group.Placements[0].Clusters = append(group.Placements[0].Clusters, fleettest.ClusterRefs(i+1)...)
+	}
+	group.Placements[1].Clusters = group.Placements[0].Clusters
+	m.MustApply(t, append(fleettest.GroupOps(t, 0, group), fleettest.ServiceOps(t, 0, 0)...)...)
+	m.MustApply(t, serviceOp(t, func(s *intent.ServiceSpec) {
+		s.Scope, s.TrafficPolicy = "fleet", &routing.TrafficPolicy{Locality: &routing.Locality{Mode: "none"}}
+	}))
+
+	alone, grouped := newFleet(nil, m.State()), newFleet(nil, m.State())
+	alone.minKind = math.MaxInt
+	want, got := expandGraph(must(newGraph(t.Context(), alone, Query{}))), expandGraph(must(newGraph(t.Context(), grouped, Query{})))
+	if diff := cmp.Diff(want, got, cmpopts.EquateEmpty()); diff != "" {
+		t.Errorf("the graph (-alone +grouped):\n%s", diff)
+	}
+	if len(grouped.representatives) != 1 {
+		t.Errorf("the representatives are %v, want one", grouped.representatives)
 	}
 }
 
