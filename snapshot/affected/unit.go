@@ -319,7 +319,7 @@ func (f *finder) addWaypointGroups(old, next *state.State) {
 		out := map[intent.Path]string{}
 		if unit := st.Get(path); unit != nil {
 			for _, cluster := range plan.UnitClusters(st, unit) {
-				if name := plan.WaypointOf(st, unit, st.Get(cluster)); name != "" {
+				if name := plan.UsedWaypoint(st, unit, st.Get(cluster)); name != "" {
 					out[cluster] = name
 				}
 			}

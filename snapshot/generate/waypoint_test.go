@@ -28,6 +28,27 @@ func (f *generatedFleet) labelOf(cluster intent.Path, kind, namespace, name, lab
 	return ""
 }
 
+func TestLeftOutServiceHasNoWaypoint(t *testing.T) {
+	m := fleettest.Clusters(t, 1)
+	for i, label := range []string{"first", "second"} {
+		group, service := fleettest.GroupSpec("shop", 0, 0), fleettest.ServiceSpec(i)
+		group.DataPlane = intent.Ambient
+		group.Placements[0] = intent.Placement{App: "server", Selector: &intent.Selector{MatchLabels: map[string]string{label: "true"}}}
+		service.ServiceName, service.GlobalName = "shared", label+".example"
+		ops := fleettest.ServiceOps(t, i, 0)
+		ops[0] = fleettest.PutOp(t, fleettest.ServicePath(i, 0), service)
+		m.MustApply(t, append(fleettest.GroupOps(t, i, group), ops...)...)
+	}
+	m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(0), fleettest.ClusterSpec(0), "first", "true", "second", "true"))
+
+	st := m.State()
+	service, cluster := st.Get(fleettest.ServicePath(1, 0)), st.Get(fleettest.ClusterPath(0))
+	if plan.WaypointOf(st, service, cluster) == "" || !st.IsLeftOut(service, state.ServicePart, cluster.Path) {
+		t.Fatal("the second service must need a waypoint and be left out")
+	}
+	checkFleet(t, st)
+}
+
 // checkAmbient checks that every policy is where something enforces it, and that exactly the waypoints
 // exist that are used.
 func (f *generatedFleet) checkAmbient(t testing.TB, cluster *intent.Object) {

@@ -28,7 +28,7 @@ func planGroup(st *state.State, group, cluster *intent.Object, out *report) *Gro
 	}
 	if st.MayUseAmbient() {
 		name := naming.Object(group.Path, naming.Waypoint)
-		if slices.ContainsFunc(UnitsAt(st, group.Path), func(unit *intent.Object) bool { return WaypointOf(st, unit, cluster) == name }) {
+		if slices.ContainsFunc(UnitsAt(st, group.Path), func(unit *intent.Object) bool { return UsedWaypoint(st, unit, cluster) == name }) {
 			g.Waypoint = name
 		}
 	}

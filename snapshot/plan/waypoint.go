@@ -52,6 +52,15 @@ var ztunnelKeys = []string{"source.ip", "source.namespace", "source.principal", 
 // IsL4Condition reports whether ztunnel evaluates conditions with a key.
 func IsL4Condition(key string) bool { return slices.Contains(ztunnelKeys, key) }
 
+// UsedWaypoint is like [WaypointOf], but returns "" if a conflict leaves out the objects that would use the waypoint.
+func UsedWaypoint(st *state.State, unit, cluster *intent.Object) string {
+	name := WaypointOf(st, unit, cluster)
+	if name == "" || st.IsLeftOut(unit, state.ServicePart, cluster.Path) {
+		return ""
+	}
+	return name
+}
+
 // WaypointOf returns the name of the waypoint that a service needs on a cluster, or "".
 func WaypointOf(st *state.State, unit, cluster *intent.Object) string {
 	spec, isService := unit.Spec.(*intent.ServiceSpec)
