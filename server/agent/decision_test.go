@@ -312,11 +312,12 @@ func TestOlderBackup(t *testing.T) {
 		}
 		return got != nil
 	})
-	want := &intent.Hold{Timeline: f.store.State().Timeline().ID, Created: 2, Replaced: 1, Deleted: 1, Objects: []intent.HeldObject{
+	want := &intent.Hold{Timeline: f.store.State().Timeline().ID, Created: 3, Replaced: 1, Deleted: 1, Objects: []intent.HeldObject{
 		{Effect: intent.Created, Kind: "AuthorizationPolicy", Namespace: "shop", Name: "mw-p-g0-in0-c-allow-c7zuom2ajkmbyyg4"},
 		{Effect: intent.Deleted, Kind: "AuthorizationPolicy", Namespace: "shop", Name: "mw-p-g0-in0-allow-mxd43m36ri7oc7wr"},
 		{Effect: intent.Replaced, Kind: "DestinationRule", Namespace: "shop", Name: "mw-p-g0-in0-service-ymintvnepepdph4w"},
 		{Effect: intent.Created, Kind: "Gateway", Namespace: "istio-system", Name: "mw-p-g0-in0-2zx6hzwsrcm5ja5h"},
+		{Effect: intent.Created, Kind: "EnvoyFilter", Namespace: "shop", Name: "mw-p-g0-in0-paths-mzftamhj6arci4lb"},
 	}}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("the report (-want +got):\n%s", diff)
