@@ -34,7 +34,14 @@ func checkSidecar(t testing.TB, namespace string, spec *networking.Sidecar, reso
 		if r.Namespace == namespace {
 			at = "./"
 		}
-		forClients := slices.ContainsFunc(r.Origins, func(p intent.Path) bool {
+		origins := r.Origins
+		for _, other := range resources { // clients may share an entry with an ingress gateway, but each namespace has its own rule
+			rule, isRule := other.Spec.(*networking.DestinationRule)
+			if isRule && other.Namespace == namespace && strings.HasSuffix(rule.Host, ".pods.meshwright") && slices.Contains(hosts, rule.Host) {
+				origins = other.Origins
+			}
+		}
+		forClients := slices.ContainsFunc(origins, func(p intent.Path) bool {
 			return slices.Contains([]intent.Kind{intent.KindClient, intent.KindExternalService, intent.KindIstioResource}, p.Kind())
 		})
 		for _, host := range hosts {

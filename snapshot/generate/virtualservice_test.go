@@ -25,7 +25,7 @@ func (f *generatedFleet) checkDestinations(t testing.TB, cluster intent.Path, r 
 			}
 			switch {
 			case entry == nil && slices.Contains(f.services[cluster], d.Host) && d.Subset == "": // a Kubernetes service, in the mesh or not
-			case entry == nil && (rule == nil || len(rule.ExportTo) > 0): // a rule that all namespaces see is for a Kubernetes service
+			case entry == nil && !slices.Contains(f.services[cluster], d.Host) && (rule == nil || len(rule.ExportTo) > 0): // a rule that all namespaces see is for a Kubernetes service
 				t.Errorf("%s on %s routes calls from namespace %s to %s, which is unknown there", r.Name, cluster, ns, d.Host)
 			case d.Subset == "":
 			case subset < 0:
