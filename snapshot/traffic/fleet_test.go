@@ -5,6 +5,7 @@ import (
 	"math"
 	"net/netip"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -273,7 +274,8 @@ func expandEffects(p *response.Preview) (out []string) {
 		}
 	}
 	for _, d := range p.Drains {
-		out = append(out, d.Text)
+		clusters := response.ExpandClusters(d.Clusters, p.ClusterGroups)
+		out = append(out, strings.Replace(d.Text, listClusters(d.Clusters), fmt.Sprint(clusters), 1))
 	}
 	out = append(out, p.Notes...)
 	slices.Sort(out)
