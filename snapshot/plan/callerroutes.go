@@ -113,11 +113,12 @@ func (r *CallerRoutes) OfCaller(caller Caller, port intent.ServicePort) []CallRo
 	case !p.IsInMesh:
 		return readRoutes(p, nil, caller, p.Host, p.Endpoints, port)
 	}
-	at := slices.IndexFunc(p.Entries, func(e Entry) bool { return e.VisibleTo == caller.Namespace })
+	entries := slices.Concat(p.Entries, p.GatewayEntries) // the global name may be the gateway host
+	at := slices.IndexFunc(entries, func(e Entry) bool { return e.VisibleTo == caller.Namespace && e.Host == p.Host })
 	if at < 0 {
 		return nil
 	}
-	return readRoutes(p, p.Entries[at].Routes, caller, p.Host, p.Entries[at].Endpoints, port)
+	return readRoutes(p, entries[at].Routes, caller, p.Host, entries[at].Endpoints, port)
 }
 
 // NamedServers returns the form of the service's per-cluster names, and the clusters that a caller can call by them.
