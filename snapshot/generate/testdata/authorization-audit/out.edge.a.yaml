@@ -243,6 +243,8 @@ spec:
                   inline_string: |
                     [%START_TIME%] meshwright audit: would refuse %DOWNSTREAM_PEER_URI_SAN% from %DOWNSTREAM_REMOTE_ADDRESS_WITHOUT_PORT% to shop/server at port %DOWNSTREAM_LOCAL_PORT%
               path: /dev/stdout
+          access_log_options:
+            access_log_flush_interval: 30s
   workloadSelector:
     labels:
       app: cart
@@ -479,6 +481,8 @@ spec:
                   inline_string: |
                     [%START_TIME%] meshwright audit: would refuse %DOWNSTREAM_PEER_URI_SAN% from %DOWNSTREAM_REMOTE_ADDRESS_WITHOUT_PORT% to shop/server at port %DOWNSTREAM_LOCAL_PORT%
               path: /dev/stdout
+          access_log_options:
+            access_log_flush_interval: 30s
   workloadSelector:
     labels:
       app: db
