@@ -170,7 +170,7 @@ func (s *site) installAgent(t *testing.T) {
 	s.follow(t, "cluster add edge/shop-1")
 	s.follow(t, "sh join.sh")
 	s.follow(t, "apply -f deploy/example/fleet.yaml\n$ meshwright status")
-	s.await(t, istiodConfig, `catalog\.shop\.mesh\.internal`)
+	s.await(t, istiodConfig, `catalog\.shop\.svc\.cluster\.local`)
 	s.allowPath(t, "/first")
 	// The chart's defaults reach each replica of istiod.
 	s.Run(t, "kubectl -n istio-system scale deployment/istiod --replicas=2")

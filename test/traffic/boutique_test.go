@@ -80,7 +80,9 @@ func TestBoutique(t *testing.T) {
 			allowed, isClient := declared[[2]string{s.ServiceName, from.App}]
 			for _, path := range paths {
 				c := callCase{from, fmt.Sprintf("POST %s://%s${DOMAIN}:%d%s", scheme, s.ServiceName, s.Port, path), anyRejection}
-				if isClient {
+				if from.App == s.App {
+					c.want = 200 // The pods of an app may call each other.
+				} else if isClient {
 					if c.want = 403; allowed == nil || slices.Contains(allowed, path) {
 						c.want = 200
 					}

@@ -71,12 +71,12 @@ func TestPattern(t *testing.T) {
 	t.Parallel()
 	// The printer is a client of the catalog, so the till's namespace keeps its route when the shop is excluded.
 	c := startChain(t, "{app: printer, clusters: [{clusterProvider: edge, cluster: shop-z}]},", clientDoc("catalog", "printer")+
-		serviceDoc("printer", "printer", "port: 8080, targetPort: 8080, protocol: HTTP, scope: cluster")+clientDoc("printer", "till"))
+		serviceDoc("printer", "printer", "port: 8080, targetPort: 8080, protocol: HTTP, scope: cluster, peers: deny")+clientDoc("printer", "till"))
 	c.shop.Service(t, "printer")
 	printer := c.shop.Pod(t, mesh.PodConfig{App: "printer"})
 	const getCatalog, getPrinter = "GET " + chainCatalogURL, "GET http://printer.${NS}.mesh.internal:8080/"
 	expectCases(t, []callCase{{c.till, getPrinter, 200}, {printer, getPrinter, 403}, {printer, getCatalog, 200}})
-	dump := c.till.Admin(t, "config_dump?resource=dynamic_active_clusters&name_regex=.*printer.*mesh.internal")
+	dump := c.till.Admin(t, "config_dump?resource=dynamic_active_clusters&name_regex=.*printer.*svc.cluster.local")
 	if want := mesh.Expand(t, "spiffe://shop-z.shops.example/ns/${NS}/sa/printer"); !strings.Contains(dump, want) {
 		t.Errorf("the till does not check that the printer is %s:\n%s", want, dump)
 	}
