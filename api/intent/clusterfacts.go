@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"time"
 
 	"github.com/meshwright/meshwright/api/intent/field"
 )
@@ -18,8 +19,8 @@ const (
 
 // ClusterFacts are an agent's observations of its cluster. Nothing is generated from them.
 //
-// They have no name or number of pods, and their lists are sorted and without duplicates. So they
-// stay the same while pods come and go.
+// They name a pod only if its proxy has a problem, and their lists are sorted and free of duplicates.
+// The facts therefore stay the same while healthy pods come and go.
 type ClusterFacts struct {
 	Meshes     []MeshFacts      `json:"meshes,omitempty"`     // of the istiods that have answered
 	Kubernetes *KubernetesFacts `json:"kubernetes,omitempty"` // nil: unknown
@@ -39,6 +40,9 @@ type MeshFacts struct {
 	DualStack          bool     `json:"dualStack,omitempty"`
 	DNSRefreshRate     string   `json:"dnsRefreshRate,omitempty"`
 	PathNormalization  string   `json:"pathNormalization,omitempty"`
+
+	// CAExpiry is when the certificate with which istiod signs expires. It is zero if istiod is not the CA.
+	CAExpiry time.Time `json:"caExpiry,omitzero"`
 }
 
 // KubernetesFacts come from the cluster's API server.
@@ -71,6 +75,9 @@ type NamespaceFacts struct {
 	Name      string `json:"name,omitempty"`
 	Injection string `json:"injection,omitempty"` // istio-injection
 	Revision  string `json:"revision,omitempty"`  // istio.io/rev
+
+	// OtherServices names the Services that belong to no workload, and that Meshwright did not create.
+	OtherServices []string `json:"otherServices,omitempty"`
 }
 
 // A Workload names the pods of a service, a client or a gateway. The hub tells an agent which
@@ -80,6 +87,7 @@ type Workload struct {
 	Selector  string `json:"selector,omitempty"` // key=value, separated by commas
 	Service   string `json:"service,omitempty"`  // "" for a client
 	IsGateway bool   `json:"isGateway,omitempty"`
+	Hosts     string `json:"hosts,omitempty"` // the DNS names of a gateway in the cluster's record, separated by commas
 }
 
 // WorkloadFacts describe the pods and the Service of a workload.
@@ -88,6 +96,42 @@ type WorkloadFacts struct {
 	Pods        []PodFacts    `json:"pods,omitempty"`
 	HasReadyPod bool          `json:"hasReadyPod,omitempty"`
 	Service     *ServiceFacts `json:"service,omitempty"` // nil: there is none
+
+	// IsStarting is true if no pod is ready yet, but one was created recently and has not failed.
+	IsStarting bool `json:"isStarting,omitempty"`
+	// Proxies has at most one entry for each kind of problem.
+	Proxies []ProxyProblem `json:"proxies,omitempty"`
+	// ForeignPolicies apply to the pods of a service or a gateway, and don't come from Meshwright.
+	ForeignPolicies []PolicyFacts `json:"foreignPolicies,omitempty"`
+}
+
+// A ProxyProblem describes the proxies of a workload that don't use istiod's current configuration.
+type ProxyProblem struct {
+	State   ProxyState `json:"state"`
+	Pod     string     `json:"pod,omitempty"`     // the first affected pod by name; omitted for ProxyPending
+	Message string     `json:"message,omitempty"` // Envoy's error, for ProxyRejecting
+}
+
+// ProxyState is a kind of [ProxyProblem].
+type ProxyState string
+
+// The agent reports a proxy as absent, stale or rejecting only after a grace period.
+const (
+	ProxyPending   ProxyState = "Pending"   // it has not acknowledged the latest change, and the grace period is not over
+	ProxyAbsent    ProxyState = "Absent"    // it is connected to no istiod
+	ProxyStale     ProxyState = "Stale"     // it does not acknowledge istiod's updates
+	ProxyRejecting ProxyState = "Rejecting" // it has rejected an update
+	ProxyOldRoot   ProxyState = "OldRoot"   // its certificate is from a root CA that the mesh no longer trusts
+)
+
+// PolicyFacts describe an AuthorizationPolicy that is enforced, a RequestAuthentication, or a
+// PeerAuthentication with a selector.
+type PolicyFacts struct {
+	Kind      string `json:"kind"`
+	Namespace string `json:"namespace"`
+	Name      string `json:"name"`
+	Action    string `json:"action,omitempty"`   // of an AuthorizationPolicy: ALLOW, DENY or CUSTOM
+	HasRules  bool   `json:"hasRules,omitempty"` // an AuthorizationPolicy without rules matches no request
 }
 
 // PodFacts describe one or more like pods.
@@ -104,16 +148,25 @@ type ServiceFacts struct {
 	Ports         []PortFacts `json:"ports,omitempty"`
 	MissesPods    bool        `json:"missesPods,omitempty"`    // it selects none of the workload's pods
 	HasOtherPods  bool        `json:"hasOtherPods,omitempty"`  // it selects pods that are not the workload's
-	Addresses     []string    `json:"addresses,omitempty"`     // of a gateway's load balancer, and its external IPs
+	Addresses     []string    `json:"addresses,omitempty"`     // a gateway's load balancer, its external IPs, and the Hosts that resolve to it
 	NodeAddresses []string    `json:"nodeAddresses,omitempty"` // for a gateway of the type NodePort
+	IsHeadless    bool        `json:"isHeadless,omitempty"`
+
+	// HasUnselectedPods is true if a pod has the workload's labels, but no Service of a workload with these labels selects it.
+	HasUnselectedPods bool `json:"hasUnselectedPods,omitempty"`
+	// Overlaps lists the selectors of the other services in the namespace for which a pod of this Service is such a pod.
+	Overlaps []string `json:"overlaps,omitempty"`
+	// FormerAddresses are the addresses in the cluster's record that a gateway had in earlier facts. The hub sets them.
+	FormerAddresses []string `json:"formerAddresses,omitempty"`
 }
 
 // PortFacts describe a TCP port of a Service.
 type PortFacts struct {
-	Port        int      `json:"port,omitempty"`
-	NodePort    int      `json:"nodePort,omitempty"`    // only of a gateway
-	TargetPorts []int    `json:"targetPorts,omitempty"` // a name may stand for another number in each pod, or for none: 0
-	Protocol    Protocol `json:"protocol,omitempty"`    // as Istio reads it from the name or appProtocol
+	Port          int      `json:"port,omitempty"`
+	NodePort      int      `json:"nodePort,omitempty"`      // only of a gateway
+	TargetPorts   []int    `json:"targetPorts,omitempty"`   // a name may stand for another number in each pod, or for none: 0
+	Protocol      Protocol `json:"protocol,omitempty"`      // as Istio reads it from the name or appProtocol
+	BypassesProxy bool     `json:"bypassesProxy,omitempty"` // a pod's annotations exclude the target port from its sidecar
 }
 
 // IsKnown reports whether a service port may have the protocol.
@@ -138,10 +191,13 @@ func DecodeClusterFacts(text []byte) (*ClusterFacts, error) {
 			return nil, fmt.Errorf("the facts have more than %d workloads or namespaces", MaxFactWorkloads)
 		}
 		lengths = append(lengths, len(k.Istiods), len(k.Roots), len(k.Localities))
+		for _, n := range k.Namespaces {
+			lengths = append(lengths, len(n.OtherServices))
+		}
 		for _, w := range k.Workloads {
-			lengths = append(lengths, len(w.Pods))
+			lengths = append(lengths, len(w.Pods), len(w.Proxies), len(w.ForeignPolicies))
 			if s := w.Service; s != nil {
-				lengths = append(lengths, len(s.Ports), len(s.Addresses), len(s.NodeAddresses))
+				lengths = append(lengths, len(s.Ports), len(s.Addresses), len(s.NodeAddresses), len(s.Overlaps))
 				for _, p := range s.Ports {
 					lengths = append(lengths, len(p.TargetPorts))
 				}
@@ -164,7 +220,7 @@ func (f *ClusterFacts) sanitize() {
 	sanitizeAllNames(reflect.ValueOf(f.Kubernetes))
 }
 
-// sanitizeAllNames treats every string in a value as a name, so that a new fact can't be overlooked.
+// sanitizeAllNames treats every string in a value as a name, except for messages, so that a new fact can't be overlooked.
 func sanitizeAllNames(v reflect.Value) {
 	switch v.Kind() {
 	case reflect.String:
@@ -177,7 +233,12 @@ func sanitizeAllNames(v reflect.Value) {
 		}
 	case reflect.Struct:
 		for i := range v.NumField() {
-			sanitizeAllNames(v.Field(i))
+			switch f := v.Type().Field(i); {
+			case f.Name == "Message":
+				sanitizeTexts(v.Field(i).Addr().Interface().(*string))
+			case f.IsExported():
+				sanitizeAllNames(v.Field(i))
+			}
 		}
 	}
 }
