@@ -48,7 +48,7 @@ var soleImporters = map[string]string{
 // purePackages, with the packages below them, compute the same result from the same input on
 // each node, whatever its environment. They must not import impurePackages.
 var (
-	purePackages   = []string{"api/intent", "api/document", "internal/state", "internal/rules", "internal/timeline", "snapshot/plan", "snapshot/generate", "snapshot/affected", "snapshot/diff", "snapshot/admission", "snapshot/lint", "clusters/doctor"}
+	purePackages   = []string{"api/intent", "api/document", "internal/state", "internal/rules", "internal/timeline", "snapshot/plan", "snapshot/generate", "snapshot/affected", "snapshot/diff", "snapshot/admission", "snapshot/lint", "clusters/health"}
 	impurePackages = []string{"os", "math/rand", "math/rand/v2", "crypto/rand", "log", "log/slog", "net/http"}
 )
 

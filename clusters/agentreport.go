@@ -28,8 +28,6 @@ func isReportDue(st *state.State, cluster intent.Path, next intent.AgentStatus, 
 	switch {
 	case last.Report == nil || next.Revision != last.Revision || next.Version != last.Version || !reflect.DeepEqual(withoutDetails(next.Report), withoutDetails(last.Report)):
 		return true
-	case next.Report.HasProxiesInSync() && !last.Report.HasProxiesInSync() && len(st.ActiveRollouts()) > 0:
-		return true // a rollout may wait for it
 	case next.Report.Digest != last.Report.Digest || !slices.Equal(next.Report.Istiods, last.Report.Istiods) || next.Report.ReadError != last.Report.ReadError:
 		return age >= detailInterval
 	}

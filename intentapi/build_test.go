@@ -118,10 +118,10 @@ func (s *server) checkNotBuilt(rollout string) {
 	for _, path := range []string{groupPath, tgPath, servicePath, clientPath, accessPath} {
 		for _, c := range s.must(200, "GET", shortPath("status", path), "").member(t, "clusters").([]any) {
 			on := c.(map[string]any)
-			diff(t, "the status of "+path, []any{"Pending", "its configuration has not been built yet"}, []any{on["state"], on["message"]})
+			diff(t, "the status of "+path, []any{"Pending", "its configuration has not been built yet"}, []any{syncOf(on)["state"], syncOf(on)["message"]})
 		}
 	}
-	diff(t, "the rollout", parse(t, `{"acme/edge-1":{"state":"Pending","message":"its configuration has not been built yet"}}`), s.must(200, "GET", rollout, "").member(t, "clusters"))
+	diff(t, "the rollout", parse(t, `{"acme/edge-1":{"sync":{"state":"Pending","message":"its configuration has not been built yet"},"health":{"state":"Unknown"}}}`), s.must(200, "GET", rollout, "").member(t, "clusters"))
 	metrics := s.must(200, "GET", "/metrics", "").body
 	for _, line := range []string{`cluster_states{state="Unknown"} 2`, `cluster_states{state="InSync"} 0`, "behind_clusters 1"} {
 		if !strings.Contains(metrics, "\nmeshwright_fleet_"+line+"\n") {
@@ -167,7 +167,7 @@ func TestRevisionNotBuilt(t *testing.T) {
 	}
 	s.must(504, "GET", edge1+"/bundle", "") // and never the old one
 	s.checkNotBuilt(rollout)
-	diff(t, "the cluster", "Pending", s.must(200, "GET", shortPath("status", edge1), "").member(t, "state"))
+	diff(t, "the cluster", "Pending", syncOf(s.must(200, "GET", shortPath("status", edge1), "").decoded(t))["state"])
 }
 
 // startCanary starts a rollout whose first wave is edge-1, and returns its path.

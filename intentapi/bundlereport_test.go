@@ -33,7 +33,7 @@ func TestReportConfirmsOnlyASentBundle(t *testing.T) {
 	state := func() response.State {
 		st := s.store.State()
 		s.delivery.WaitForBuild(t.Context(), st.Revision())
-		return s.delivery.Rollout(t.Context(), st, st.Get(intent.Path(name)))["acme/edge-1"].State
+		return s.delivery.Rollout(t.Context(), st, st.Get(intent.Path(name)))["acme/edge-1"].Sync.State
 	}
 	sent := installer.fetchBundle(edge1)
 	const failure = `{"kind":"Secret","namespace":"bank","name":"never-sent","state":"Failed"}`

@@ -45,7 +45,7 @@ func (s *server) inForce(path string) map[string]string {
 	s.t.Helper()
 	out := map[string]string{}
 	for _, c := range s.intentStatus(path).Clusters {
-		out[c.Cluster] = string(c.State)
+		out[c.Cluster] = string(c.Sync.State)
 		for _, o := range c.StillInForce {
 			if !strings.Contains(out[c.Cluster], o.Kind) {
 				out[c.Cluster] += " " + o.Kind

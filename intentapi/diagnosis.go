@@ -4,7 +4,7 @@ import (
 	"net/http"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/clusters/delivery"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 )
 
@@ -15,10 +15,18 @@ func getDiagnosis(r *request) (*rest.Response, error) {
 		return nil, err
 	}
 	status := r.Delivery.Cluster(r.Context, r.State, p, func(intents ...intent.Path) bool { return r.CanSee(p, intents...) })
-	return &rest.Response{Status: http.StatusOK, Body: r.Delivery.Diagnose(r.State, &status, r.readerOf(p))}, nil
+	out := response.Diagnosis{Cluster: status.Cluster, Sync: status.Sync, Health: status.Health}
+	out.Findings, out.Hidden = r.findingsOf(p)
+	if facts := r.State.Facts(p).Facts; facts != nil {
+		out.ReportedAt = r.State.AgentStatus(p).At // each report confirms the facts
+		if r.CanSee(p, "") {
+			out.Facts = facts
+		}
+	}
+	return &rest.Response{Status: http.StatusOK, Body: out}, nil
 }
 
-// readerOf returns the caller as a reader of a cluster's findings.
-func (r *request) readerOf(cluster intent.Path) delivery.Reader {
-	return delivery.Reader{CanRead: r.CanRead, CanSee: func(p intent.Path) bool { return r.CanSee(cluster, p) }}
+// findingsOf returns the findings about a cluster that the caller may see, and counts the others.
+func (r *request) findingsOf(cluster intent.Path) (findings []response.ClusterFinding, hidden int) {
+	return r.Delivery.Health(r.Context, r.State, cluster).Findings("", func(p intent.Path) bool { return r.CanSee(cluster, p) }, r.CanRead)
 }

@@ -41,7 +41,7 @@ func (s *server) reportFacts(cluster, text string) {
 func (s *server) diagnosis() (d response.Diagnosis, summary string) {
 	s.t.Helper()
 	parseInto(s.t, s.must(200, "GET", edge1+"/diagnosis", "").body, &d)
-	summary = string(d.Level) + ":"
+	summary = string(d.Health.State) + ":"
 	for _, f := range d.Findings {
 		summary += fmt.Sprintf(" %s/%s", f.Level, f.Check)
 	}
@@ -70,43 +70,41 @@ func TestDiagnosis(t *testing.T) {
 		change                   func()
 		diagnosis, state, intent string
 	}{
-		{"no agent", func() {}, "Unknown: Unknown/Delivery Unknown/Facts", "NeverSeen ", "Pending"},
+		{"no agent", func() {}, "Unknown: Unknown/Facts", "NeverSeen ", "Pending"},
 		{"a peer without an agent", func() {
 			agent = s.connect("edge-1", clusters.AgentProtocol)
 			s.acknowledgeAll(agent, "edge-1")
 			s.reportFacts("edge-1", healthyFacts)
-		}, "Unknown: Unknown/RootCA", "InSync ", "InSync"},
-		{"all is well", func() { s.reportFacts("edge-2", healthyFacts) }, "OK:", "InSync ", "InSync"},
-		{"a warning", func() { s.reportFacts("edge-1", strings.Replace(healthyFacts, `"n1"`, `"n9"`, 1)) }, "Warning: Warning/Network", "InSync ", "InSync"},
+		}, "Healthy: Info/RootCA", "InSync ", "InSync"},
+		{"all is well", func() { s.reportFacts("edge-2", healthyFacts) }, "Healthy:", "InSync ", "InSync"},
+		{"a warning", func() { s.reportFacts("edge-1", strings.Replace(healthyFacts, `"n1"`, `"n9"`, 1)) }, "Healthy: Warning/Network", "InSync ", "InSync"},
 		{
 			"errors", func() { s.reportFacts("edge-1", broken) },
-			"Error: Error/DNSCapture Error/TrustDomain Error/Service Warning/GatewayAddress", "Misconfigured `meshwright doctor` finds errors: DNSCapture, TrustDomain, Service", "InSync",
+			"Degraded: Error/DNSCapture Error/TrustDomain Error/GatewayAddress Error/Service", "InSync ", "InSync",
 		},
 		{"a peer with another root", func() {
 			s.reportFacts("edge-1", healthyFacts)
 			s.reportFacts("edge-2", strings.Replace(healthyFacts, "fleet", "own", 1))
-		}, "Error: Error/RootCA", "Misconfigured `meshwright doctor` finds errors: RootCA", "InSync"},
+		}, "Degraded: Error/RootCA", "InSync ", "InSync"},
 		{"an agent that has stopped reporting", func() {
 			s.reportFacts("edge-2", healthyFacts)
 			later.Store(int64(3 * time.Hour))
-		}, "Unknown: Unknown/Delivery Unknown/Facts Unknown/RootCA", "Unverified the cluster's agent has not reported", "Unverified"},
-		{"an agent that has left", func() { later.Store(0); agent.Close() }, "Unknown: Unknown/Delivery Unknown/Facts", "Disconnected ", "InSync"},
+		}, "Unknown: Unknown/Facts Info/RootCA", "Unverified the cluster's agent has not reported", "Unverified"},
+		{"an agent that has left", func() { later.Store(0); agent.Close() }, "Unknown: Unknown/Facts", "Disconnected ", "InSync"},
 	} {
 		step.change()
 		d, summary := s.diagnosis()
 		diff(t, step.name+": the diagnosis", step.diagnosis, summary)
 		var status response.ClusterStatus
 		parseInto(t, s.must(200, "GET", shortPath("status", edge1), "").body, &status)
-		got := fmt.Sprint(status.State, " ", status.Message)
+		got := fmt.Sprint(status.Sync.State, " ", status.Sync.Message)
 		if !strings.HasPrefix(got, step.state) {
 			t.Errorf("%s: the cluster is %q, want %q", step.name, got, step.state)
 		}
-		if listed, ok := s.attention()["acme/edge-1"]; ok || status.State != response.StateInSync {
+		if listed, ok := s.attention()["acme/edge-1"]; ok || !response.IsReady(status.Sync, status.Health) {
 			diff(t, step.name+": the fleet", got, listed)
 		}
-		if strings.Contains(summary, "Delivery") {
-			d.Findings = d.Findings[1:]
-		}
+		diff(t, step.name+": the conditions", []response.Condition{d.Sync, d.Health}, []response.Condition{status.Sync, status.Health})
 		if status.Agent != nil {
 			diff(t, step.name+": the findings of the status", d.Findings, append([]response.ClusterFinding{}, status.Findings...))
 		}
@@ -134,9 +132,9 @@ func TestDiagnosisByRole(t *testing.T) {
 		}
 	}
 	diff(t, "the readers", map[string]string{
-		"admin":            "Error: Error/Service Error/RootCA, hidden 0, facts true, shop/basket, that of acme/edge-2",
-		"edge":             "Error: Error/RootCA, hidden 1, facts false",
-		"viewer":           "Error: Error/Service Error/RootCA, hidden 0, facts false, shop/basket, that of acme/edge-2",
-		"viewer-elsewhere": "Error: Error/RootCA, hidden 1, facts false, that of acme/edge-2",
+		"admin":            "Degraded: Error/Service Error/RootCA, hidden 0, facts true, shop/basket, that of acme/edge-2",
+		"edge":             "Degraded: Error/RootCA, hidden 1, facts false",
+		"viewer":           "Degraded: Error/Service Error/RootCA, hidden 0, facts false, shop/basket, that of acme/edge-2",
+		"viewer-elsewhere": "Degraded: Error/RootCA, hidden 1, facts false, that of acme/edge-2",
 	}, got)
 }

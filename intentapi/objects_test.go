@@ -147,7 +147,7 @@ func TestExternalService(t *testing.T) {
 	}
 	kinds, on := s.kinds(externalServicesPath + "/pay")
 	diff(t, "kinds", all, kinds)
-	diff(t, "state", "Pending", on["state"])
+	diff(t, "state", "Pending", syncOf(on)["state"])
 	bundle := s.must(200, "GET", edge1+"/bundle?kinds=Secret", "", "Accept: application/json").decoded(t).(map[string]any)
 	secret := bundle["items"].([]any)[0].(map[string]any)
 	diff(t, "the Secret's data", map[string]any{"tls.crt": certificate, "tls.key": key, "ca.crt": certificate}, secret["data"])
@@ -167,7 +167,7 @@ func TestExternalService(t *testing.T) {
 	s.must(200, "PUT", edge1, `{"metadata":{"name":"edge-1"},"spec":{"network":"n1","gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.1"]}]}}`)
 	kinds, on = s.kinds(externalServicesPath + "/pay")
 	diff(t, "kinds without the gateway", []string{"ServiceEntry"}, kinds)
-	diff(t, "state without the gateway", "Incomplete", on["state"])
+	diff(t, "state without the gateway", "Incomplete", syncOf(on)["state"])
 	if problems := on["problems"].([]any); len(problems) != 1 || !strings.Contains(problems[0].(map[string]any)["message"].(string), "has no egress gateway") {
 		t.Errorf("problems: %v", problems)
 	}

@@ -78,7 +78,7 @@ func TestQuarantineEndsRoles(t *testing.T) {
 		"bundle": 403, "earlier bundle": 403, "registry": 403, "record": 403, "edge's status": 403, "edge's bundle": 403,
 		"admin's bundle": 409, "admin's registry": 409, "another cluster": 200,
 	}, doors())
-	diff(t, "the state", "Quarantined", root.must(200, "GET", shortPath("status", edge1), "").member(t, "state"))
+	diff(t, "the state", "Quarantined", syncOf(root.must(200, "GET", shortPath("status", edge1), "").decoded(t))["state"])
 	root.must(409, "POST", edge1+"/join-tokens", `{}`)
 	if bundle := root.must(200, "GET", clustersPath+"/edge-2/bundle", "").body; strings.Contains(bundle, "192.0.2.1") {
 		t.Errorf("another cluster still has its gateway: %s", bundle)
@@ -140,7 +140,7 @@ func TestOnlyReleaseEndsQuarantine(t *testing.T) {
 	} {
 		s.must(write.status, write.method, write.path, write.body)
 		domain := s.must(200, "GET", edge1, "").member(t, "spec").(map[string]any)["trustDomain"]
-		diff(t, "after "+write.name, "Quarantined cluster.local", fmt.Sprint(s.must(200, "GET", shortPath("status", edge1), "").member(t, "state"), " ", domain))
+		diff(t, "after "+write.name, "Quarantined cluster.local", fmt.Sprint(syncOf(s.must(200, "GET", shortPath("status", edge1), "").decoded(t))["state"], " ", domain))
 	}
 	s.must(200, "DELETE", quarantineOfEdge1, "")
 	s.must(200, "POST", s.restorePath()+"&confirm=true", quarantined)

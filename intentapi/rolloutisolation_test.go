@@ -202,7 +202,7 @@ func TestFailuresCountForTheirOwnProject(t *testing.T) {
 	root.acknowledgeAll(connection, "edge-1")
 	stateOfCluster := func() string {
 		c := bank.rollout(rollout).Clusters["acme/edge-1"]
-		return strings.TrimSpace(fmt.Sprint(c.State, " ", c.Message))
+		return strings.TrimSpace(fmt.Sprint(c.Sync.State, " ", c.Sync.Message))
 	}
 	failed := func(o response.ObjectRef) string {
 		return fmt.Sprintf(`{"kind":%q,"namespace":%q,"name":%q,"state":"Failed","message":"no"}`, o.Kind, o.Namespace, o.Name)

@@ -47,7 +47,7 @@ func groupSteps(st *state.State, steps []waves.Step, states map[string]response.
 		step.Clusters, step.Required = nil, maps.Clone(step.Required)
 		for _, c := range order {
 			for _, name := range st.NameClusters(groups, rollout.ClusterPaths(byState[c])) {
-				if step.Clusters = append(step.Clusters, name); c.State != "" {
+				if step.Clusters = append(step.Clusters, name); c.Sync.State != "" {
 					named[name] = c
 				}
 			}

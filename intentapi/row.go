@@ -264,15 +264,15 @@ func (b *rowBuilder) addCluster(o *intent.Object, spec *intent.ClusterSpec) {
 	for _, g := range spec.Gateways {
 		gateways = append(gateways, strings.Join(append([]string{string(g.Role)}, g.Addresses...), " "))
 	}
-	b.row.State = status.State
-	b.add("State", string(status.State))
+	b.row.State = status.Sync.State
+	b.add("State", string(status.Sync.State))
 	b.add("Region", spec.Region)
 	b.add("Labels", describeLabels(o.Metadata.Labels)...)
 	b.addWide("Zone", spec.Zone)
 	b.addWide("Network", spec.Network)
 	b.addWide("Gateways", gateways...)
 	b.addWide("Authorities", spec.Authorities...)
-	b.addWide("Message", status.Message)
+	b.addWide("Message", status.Sync.Message)
 }
 
 func (b *rowBuilder) addRoleBinding(spec *intent.RoleBindingSpec) {

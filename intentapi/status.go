@@ -54,7 +54,7 @@ func getClusterStatus(r *request, p intent.Path) (*rest.Response, error) {
 	}
 	out := r.Delivery.Cluster(r.Context, r.State, p, func(intents ...intent.Path) bool { return r.CanSee(p, intents...) })
 	if out.Agent != nil {
-		out.Findings = r.Delivery.Findings(r.State, &out, r.readerOf(p))
+		out.Findings, _ = r.findingsOf(p)
 	}
 	out.DNSNames = r.clusterDNSNames(r.State.Get(p))
 	return &rest.Response{Status: http.StatusOK, Body: out}, nil

@@ -23,7 +23,7 @@ func (s *server) states(path string) map[string]string {
 	out := map[string]string{}
 	for _, c := range s.must(200, "GET", shortPath("status", path), "").decoded(s.t).(map[string]any)["clusters"].([]any) {
 		on := c.(map[string]any)
-		out[on["cluster"].(string)] = on["state"].(string)
+		out[on["cluster"].(string)] = syncOf(on)["state"].(string)
 	}
 	return out
 }
@@ -253,7 +253,7 @@ func TestAgentReports(t *testing.T) {
 	diff(t, "held back", "the update deletes 30 of 40 objects", got["heldBack"])
 	diff(t, "fleet", "Rejected the agent keeps an older configuration: the update deletes 30 of 40 objects", fleet())
 	status := s.must(200, "GET", shortPath("status", servicePath), "").member(t, "clusters").([]any)[0].(map[string]any)
-	diff(t, "intent with an unused object", []any{"Rejected", "PeerAuthentication " + first.FullName() + ": istiod has another one"}, []any{status["state"], status["message"]})
+	diff(t, "intent with an unused object", []any{"Rejected", "PeerAuthentication " + first.FullName() + ": istiod has another one"}, []any{syncOf(status)["state"], syncOf(status)["message"]})
 	metrics := s.must(200, "GET", "/metrics", "").body
 	for _, line := range []string{"meshwright_fleet_unused_objects 2", "meshwright_fleet_held_back_clusters 1"} {
 		if !strings.Contains(metrics, line+"\n") {
@@ -317,7 +317,7 @@ func TestWaitForDelivery(t *testing.T) {
 		}
 	}
 	for _, c := range (<-held).member(t, "clusters").([]any) {
-		diff(t, "state", "InSync", c.(map[string]any)["state"])
+		diff(t, "state", "InSync", syncOf(c)["state"])
 	}
 }
 
@@ -327,7 +327,7 @@ func TestWaitForDeliveryTimeout(t *testing.T) {
 	s := start(t, func(c *intentapi.Config, _ *raftstore.Config) { c.HoldTimeout = time.Millisecond })
 	s.fleet()
 	for _, c := range s.must(200, "GET", shortPath("status", servicePath)+"?wait=true", "").member(t, "clusters").([]any) {
-		diff(t, "state", "Pending", c.(map[string]any)["state"])
+		diff(t, "state", "Pending", syncOf(c)["state"])
 	}
 }
 
@@ -382,8 +382,8 @@ func (s *server) attention() map[string]string {
 }
 
 func describeState(status map[string]any) string {
-	message, _ := status["message"].(string)
-	return fmt.Sprint(status["state"], " ", message)
+	message, _ := syncOf(status)["message"].(string)
+	return fmt.Sprint(syncOf(status)["state"], " ", message)
 }
 
 // connect records a connection of a cluster.
@@ -442,10 +442,12 @@ func TestStatusWithoutMesh(t *testing.T) {
 	report := s.must(200, "GET", shortPath("status", path), "").decoded(t).(map[string]any)
 	delete(report, "revision")
 	diff(t, "status", parse(t, `{"path":"`+path+`","warnings":[],"clusters":[
-		{"cluster":"acme/edge-1","state":"Pending","problems":[],
-		 "message":"Service, NetworkPolicy: delivered in the cluster's bundle, whose installer has not reported",
+		{"cluster":"acme/edge-1","problems":[],
+		 "sync":{"state":"Pending","message":"Service, NetworkPolicy: delivered in the cluster's bundle, whose installer has not reported"},
+		 "health":{"state":"Unknown","reason":"Facts","message":"no agent reports on the cluster"},
 		 "objects":[{"kind":"Service","namespace":"shop","name":"clock"},{"kind":"NetworkPolicy","namespace":"shop","name":"mw-shop-production-clock-NAME"}]},
-		{"cluster":"acme/edge-2","state":"Incomplete","message":"some of its objects could not be generated: see problems",
+		{"cluster":"acme/edge-2","sync":{"state":"Incomplete","message":"some of its objects could not be generated: see problems"},
+		 "health":{"state":"Unknown","reason":"Facts","message":"no agent reports on the cluster"},
 		 "problems":[{"intent":"`+path+`","message":"without a mesh, the route into cluster acme/edge-1 is not generated: forward the traffic that arrives there at 192.0.2.11 on 123/UDP to service shop/clock"}],
 		 "objects":[{"kind":"Service","namespace":"shop","name":"clock"},{"kind":"EndpointSlice","namespace":"shop","name":"mw-shop-production-clock-ipv4-NAME"}]}]}`),
 		withoutHashes(report))
@@ -475,8 +477,11 @@ func TestExternalServiceWithoutBundles(t *testing.T) {
 	s.must(201, "POST", externalServicesPath, `{"metadata":{"name":"pay"},"spec":{"app":"basket","appLabel":"app=basket","externalServiceName":"pay.example.com",
 		"port":443,"protocol":"HTTP","tls":{"caCertificate":"`+certificate+`"}}}`)
 	_, on := s.kinds(externalServicesPath + "/pay")
-	diff(t, "state", "Incomplete", on["state"])
+	diff(t, "state", "Incomplete", syncOf(on)["state"])
 	if problems := on["problems"].([]any); len(problems) != 1 || !strings.Contains(problems[0].(map[string]any)["message"].(string), "takes no bundles") {
 		t.Errorf("problems: %v", problems)
 	}
 }
+
+// syncOf returns the sync condition of a decoded status.
+func syncOf(status any) map[string]any { return asMap(asMap(status)["sync"]) }

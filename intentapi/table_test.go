@@ -104,10 +104,10 @@ func TestTableStates(t *testing.T) {
 			row := s.tablePages(document.NounOf(kind).Plural)[0].Rows[0]
 			deliveries, inState := s.intentStatus(string(row.Path)).Clusters, 0
 			for _, d := range deliveries {
-				if d.State == row.State {
+				if d.Sync.State == row.State {
 					inState++
 				} else if row.State == response.StateInSync {
-					t.Errorf("%s: the %s is InSync in the table, and %s on %s", when, kind, d.State, d.Cluster)
+					t.Errorf("%s: the %s is InSync in the table, and %s on %s", when, kind, d.Sync.State, d.Cluster)
 				}
 			}
 			want := string(row.State)

@@ -10,7 +10,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
-	"github.com/meshwright/meshwright/clusters/doctor"
+	"github.com/meshwright/meshwright/clusters/health"
 	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/internal/timeline"
 )
@@ -76,7 +76,7 @@ func (s *Server) recordReport(cluster intent.Path, in *agentpb.ReportRequest) (o
 	tracker.RecordFacts(cluster, in.FactsDigest, facts)
 	out = &agentpb.ReportResponse{}
 	if in.WorkloadsDigest != "" {
-		workloads, err := json.Marshal(doctor.Workloads(s.config.Store.State(), cluster))
+		workloads, err := json.Marshal(health.Workloads(s.config.Store.State(), cluster))
 		if err != nil {
 			return nil, status.Errorf(codes.Internal, "encode the workloads: %v", err)
 		}

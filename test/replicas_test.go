@@ -86,10 +86,10 @@ func TestReplicasOnSeveralNodes(t *testing.T) {
 				node.Get(t, document.URLPath("status", frontendClient), &deletion)
 				inFleet, inDeletion := map[string]response.State{}, map[string]response.State{}
 				for _, c := range fleet.NeedsAttention {
-					inFleet[c.Cluster] = c.State
+					inFleet[c.Cluster] = c.Sync.State
 				}
 				for _, c := range deletion.Clusters {
-					inDeletion[c.Cluster] = response.State(strings.Replace(string(c.State), "Sent", "Pending", 1))
+					inDeletion[c.Cluster] = response.State(strings.Replace(string(c.Sync.State), "Sent", "Pending", 1))
 				}
 				if diff := cmp.Diff([]any{want, want}, []any{inFleet, inDeletion}); diff != "" {
 					return fmt.Errorf("(-want +got):\n%s", diff)

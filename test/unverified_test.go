@@ -54,7 +54,7 @@ func TestAgentWithoutIstiod(t *testing.T) {
 		t.Errorf("wait: %v", err)
 	}
 	_, body = counterResource(t, 2)
-	rollout := h.StartRollout(t, http.MethodPut, path, body, `{"require":"accepted","waves":[{"clusters":["edge/shop-1"]}]}`)
+	rollout := h.StartRollout(t, http.MethodPut, path, body, `{"waves":[{"clusters":["edge/shop-1"]}]}`)
 	wait.Until(t, "the rollout to say why it waits", func() error {
 		if status := h.Run(t, "", "rollout", "status", rollout); !strings.Contains(status, "Progressing") || !strings.Contains(status, "Unverified   "+noIstiod) {
 			return fmt.Errorf("its status is\n%s", status)

@@ -1,9 +1,5 @@
 package intent
 
-import (
-	"slices"
-)
-
 // AgentReport is the status of a cluster's istiods, as its agent reports it.
 type AgentReport struct {
 	Digest string `json:"digest,omitempty"` // by which the agent repeats the report; a status leaves it out
@@ -75,9 +71,4 @@ func (r *AgentReport) Failures() (out []FailedObject) {
 		}
 	}
 	return out
-}
-
-// HasProxiesInSync reports whether there is an istiod, and all proxies have its configuration.
-func (r *AgentReport) HasProxiesInSync() bool {
-	return len(r.Istiods) > 0 && !slices.ContainsFunc(r.Istiods, func(i Istiod) bool { return i.SyncedProxies < i.Proxies })
 }

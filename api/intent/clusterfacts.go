@@ -156,8 +156,6 @@ type ServiceFacts struct {
 	HasUnselectedPods bool `json:"hasUnselectedPods,omitempty"`
 	// Overlaps lists the selectors of the other services in the namespace for which a pod of this Service is such a pod.
 	Overlaps []string `json:"overlaps,omitempty"`
-	// FormerAddresses are the addresses in the cluster's record that a gateway had in earlier facts. The hub sets them.
-	FormerAddresses []string `json:"formerAddresses,omitempty"`
 }
 
 // PortFacts describe a TCP port of a Service.

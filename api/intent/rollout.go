@@ -33,6 +33,17 @@ type RolloutSpec struct {
 	ReservedVIPs map[string]VIP `json:"reservedVips,omitempty"`
 	// KnownFailures has, by provider/cluster, the objects that had failed before the start.
 	KnownFailures map[string]Failures `json:"knownFailures,omitempty"`
+	// KnownProblems has the sorted hashes of the health problems that clusters had before their step.
+	KnownProblems []uint32 `json:"knownProblems,omitempty"`
+}
+
+// MaxKnownProblems limits [RolloutSpec.KnownProblems].
+const MaxKnownProblems = 100_000
+
+// IsKnownProblem reports whether a health problem may be older than the change.
+func (r *RolloutSpec) IsKnownProblem(hash uint32) bool {
+	_, isKnown := slices.BinarySearch(r.KnownProblems, hash)
+	return isKnown || len(r.KnownProblems) == MaxKnownProblems
 }
 
 // ResolvedChange is a validated change, which can be applied without evaluating any rule. It is immutable, and

@@ -9,9 +9,9 @@ import (
 // ClusterStatus compares the current configuration of a cluster with the cluster's reports.
 type ClusterStatus struct {
 	Cluster  string          `json:"cluster"` // provider/cluster
-	State    State           `json:"state"`
-	Message  string          `json:"message,omitempty"` // why the cluster has the state
-	Revision intent.Revision `json:"revision"`          // at which its configuration last changed
+	Sync     Condition       `json:"sync"`
+	Health   Condition       `json:"health"`
+	Revision intent.Revision `json:"revision"` // at which its configuration last changed
 	Delivery intent.Delivery `json:"delivery"`
 	XDSStatus
 	Installer     *InstallerStatus `json:"installer,omitempty"`     // nil: none has reported

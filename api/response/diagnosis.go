@@ -9,7 +9,8 @@ import (
 // Diagnosis compares the facts that a cluster's agent has reported with the record and the intents.
 type Diagnosis struct {
 	Cluster    string               `json:"cluster"` // provider/cluster
-	Level      Level                `json:"level"`   // the worst of all findings, also of the hidden ones
+	Sync       Condition            `json:"sync"`
+	Health     Condition            `json:"health"` // includes the hidden findings
 	ReportedAt time.Time            `json:"reportedAt,omitzero"`
 	Findings   []ClusterFinding     `json:"findings"`         // the worst first
 	Hidden     int                  `json:"hidden,omitempty"` // findings about intents that the caller may not read
@@ -30,11 +31,12 @@ type Level string
 
 // These are the levels.
 const (
-	LevelError   Level = "Error"   // calls fail, or get around a policy
-	LevelUnknown Level = "Unknown" // the fact is missing or old
-	LevelWarning Level = "Warning" // calls may fail later, or take a longer way
-	LevelOK      Level = "OK"      // there is no finding
+	LevelError       Level = "Error"       // calls fail, or get around a policy
+	LevelProgressing Level = "Progressing" // it should go away by itself
+	LevelUnknown     Level = "Unknown"     // the fact is missing or old
+	LevelWarning     Level = "Warning"     // calls may fail later, or take a longer way
+	LevelInfo        Level = "Info"        // it may explain a failed call, but is normal, such as an app without pods
 )
 
 // Levels lists the levels, the worst first.
-var Levels = []Level{LevelError, LevelUnknown, LevelWarning, LevelOK}
+var Levels = []Level{LevelError, LevelProgressing, LevelUnknown, LevelWarning, LevelInfo}

@@ -170,5 +170,9 @@ const (
 	CauseDifferentRoots      Cause = "DifferentRoots"      // the two meshes don't accept each other's root CA
 	CauseTrustDomain         Cause = "TrustDomain"         // a mesh has another trust domain than its record, or refuses that of the client
 	CauseServiceAccount      Cause = "ServiceAccount"      // the pods at one end have another service account than their intent
+	CauseProxyOutOfSync      Cause = "ProxyOutOfSync"      // a proxy on the way has not received its configuration, or rejects it
+	CauseForeignPolicy       Cause = "ForeignPolicy"       // a security policy from another source applies
+	CauseWrongLabels         Cause = "WrongLabels"         // the policies select other pods than the Service does
+	CauseCAExpired           Cause = "CAExpired"           // the mesh CA has expired
 	CauseMisconfigured       Cause = "Misconfigured"       // istiod has another revision, cluster domain or root namespace than the record
 )

@@ -30,15 +30,17 @@ type FleetTotals struct {
 	Behind         int `json:"behind"` // they have a Lag, in whichever state
 	WithProblems   int `json:"withProblems"`
 	Unknown        int `json:"unknown"`        // their configuration has not been built yet
-	NeedsAttention int `json:"needsAttention"` // they are not InSync
+	NeedsAttention int `json:"needsAttention"` // they are not InSync, or are Degraded
+
+	Health map[State]int `json:"health"` // by the state of the health condition
 }
 
 // ListedCluster is a cluster that needs attention, or a group of equal ones with their largest lag.
 type ListedCluster struct {
-	Cluster string `json:"cluster"` // provider/cluster, or the name of a ClusterGroup
-	State   State  `json:"state"`
-	Message string `json:"message,omitempty"`
-	Lag     Lag    `json:"lag"`
+	Cluster string    `json:"cluster"` // provider/cluster, or the name of a ClusterGroup
+	Sync    Condition `json:"sync"`
+	Health  Condition `json:"health"`
+	Lag     Lag       `json:"lag"`
 }
 
 // OrchestratorStatus says whether an orchestrator has taken the latest event of a node.
@@ -64,11 +66,11 @@ type FleetEvent struct {
 // FleetCluster is one cluster in a [FleetEvent].
 type FleetCluster struct {
 	Cluster  string            `json:"cluster"` // provider/cluster
-	State    State             `json:"state"`
+	Sync     Condition         `json:"sync"`
+	Health   Condition         `json:"health"`
 	Since    time.Time         `json:"since,omitzero"` // of the connection, or of its loss
 	Region   string            `json:"region,omitempty"`
 	Zone     string            `json:"zone,omitempty"`
 	Labels   map[string]string `json:"labels,omitempty"`
-	Message  string            `json:"message,omitempty"` // why the cluster has the state
 	Problems int               `json:"problems,omitempty"`
 }

@@ -28,29 +28,33 @@ type Deletion struct {
 	By       string          `json:"by,omitempty"`
 }
 
-// IsFinal reports whether each cluster is in sync or has failed. A deletion is final when it has
+// IsFinal reports whether each cluster is ready or has failed. A deletion is final when it has
 // reached each cluster.
 func (s *IntentStatus) IsFinal() bool {
 	if s.Deleted != nil {
 		return len(s.Clusters) == 0
 	}
-	return !slices.ContainsFunc(s.Clusters, func(c IntentDelivery) bool { return c.State != StateInSync && !c.HasFailed() })
+	return !slices.ContainsFunc(s.Clusters, func(c IntentDelivery) bool { return !c.IsReady() && !c.HasFailed() })
 }
 
 // IntentDelivery is the delivery of an intent to one cluster, or to a group of equal ones.
 type IntentDelivery struct {
-	Cluster  string          `json:"cluster"`           // provider/cluster, or the name of a ClusterGroup
-	State    State           `json:"state"`             // the worst one of the objects
-	Message  string          `json:"message,omitempty"` // the reason for the state
-	Objects  []ObjectRef     `json:"objects"`
-	Problems []IntentProblem `json:"problems"`
+	Cluster  string           `json:"cluster"` // provider/cluster, or the name of a ClusterGroup
+	Sync     Condition        `json:"sync"`
+	Health   Condition        `json:"health"`
+	Objects  []ObjectRef      `json:"objects"`
+	Problems []IntentProblem  `json:"problems"`
+	Findings []ClusterFinding `json:"findings,omitempty"` // that concern the intent; a group of clusters has none
 
 	StillInForce []ObjectRef `json:"stillInForce,omitempty"` // earlier objects of the intent, whose removal the cluster has not confirmed
 }
 
+// IsReady reports whether the cluster has the intent, and nothing shows that the intent does not work there.
+func (d IntentDelivery) IsReady() bool { return IsReady(d.Sync, d.Health) }
+
 // HasFailed reports whether some objects were rejected or could not be generated.
 func (d IntentDelivery) HasFailed() bool {
-	return d.State == StateRejected || d.State == StateIncomplete
+	return d.Sync.State == StateRejected || d.Sync.State == StateIncomplete
 }
 
 // ObjectRef names a generated object.

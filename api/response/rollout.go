@@ -38,6 +38,17 @@ type RolloutChange struct {
 // RolloutCluster says whether a cluster has the change of a rollout or, after a rollback, the
 // configuration without it.
 type RolloutCluster struct {
-	State   State  `json:"state"`             // InSync, Pending, Unverified, Disconnected or Rejected
-	Message string `json:"message,omitempty"` // the reason for the state
+	Sync     Condition `json:"sync"`
+	Health   Condition `json:"health"`             // without earlier problems, and without those of other projects
+	Evidence Evidence  `json:"evidence,omitempty"` // set once the cluster is in sync
 }
+
+// Evidence is the strongest kind of report by which a cluster confirms a change.
+type Evidence string
+
+// These are the kinds of evidence, the strongest first.
+const (
+	EvidenceProxies        Evidence = "proxies"        // the agent has checked the pods and their proxies
+	EvidenceIstiod         Evidence = "istiod"         // the agent has read the objects back from istiod
+	EvidenceAcknowledgment Evidence = "acknowledgment" // istiod has received the objects, or an installer has applied them
+)

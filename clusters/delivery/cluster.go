@@ -36,6 +36,7 @@ func (o *Observer) Cluster(ctx context.Context, st *state.State, cluster intent.
 	v := o.newView(ctx, st, cluster)
 	e := v.evidence(summary)
 	out := e.status(len(problems))
+	out.Health = v.healthOf(cluster, &e.xds).Condition("")
 	out.SilentMembers = v.silent
 	out.JoinRequests = JoinRequests(st, intent.JoinRequestsOf(cluster), e.now)
 	out.IgnoredFields = st.IgnoredFields(cluster)
@@ -56,9 +57,9 @@ func (o *Observer) Cluster(ctx context.Context, st *state.State, cluster intent.
 		r.SurplusObjects = slices.DeleteFunc(slices.Clone(r.SurplusObjects), isHidden)
 	}
 	if len(e.lagging) > 0 && len(e.lagging) < len(out.Connections) { // the fleet's status has no addresses, so that it can group clusters
-		out.Message = strings.TrimPrefix(out.Message+"; the istiod at "+e.lagging[0].Address+" is behind the others", "; ")
+		out.Sync.Message = strings.TrimPrefix(out.Sync.Message+"; the istiod at "+e.lagging[0].Address+" is behind the others", "; ")
 	}
-	if out.State != response.StateQuarantined {
+	if out.Sync.State != response.StateQuarantined {
 		out.Pending = e.pendingChanges(o.newHistory(st, ""), snap, canRead)
 	}
 	canReadOne := func(p intent.Path) bool { return canRead(p) }
@@ -74,11 +75,11 @@ func (e *evidence) status(problems int) response.ClusterStatus {
 		Cluster: e.summary.Cluster.ClusterName(), Revision: e.summary.Revision, Delivery: e.summary.Delivery, XDSStatus: e.xds, Lag: e.lag(),
 	}
 	if record := e.state.Get(e.summary.Cluster); record.IsQuarantined() { // its last reports say nothing about it now
-		out.State, out.Message, out.Lag = response.StateQuarantined, "an admin shut it out at "+record.Metadata.QuarantinedAt.Format(time.RFC3339), response.Lag{}
+		out.Sync.State, out.Sync.Message, out.Lag = response.StateQuarantined, "an admin shut it out at "+record.Metadata.QuarantinedAt.Format(time.RFC3339), response.Lag{}
 		out.Types = []response.TypeStatus{}
 		return out
 	}
-	out.State, out.Message = e.clusterState(out.Lag, problems)
+	out.Sync.State, out.Sync.Message = e.clusterState(out.Lag, problems)
 	if e.installer != nil {
 		out.Installer = &e.installer.InstallerStatus
 	}

@@ -129,7 +129,7 @@ func TestClusterStates(t *testing.T) {
 			expect(t, "the intent", test.intent, r.states(servicePath)["edge/c0"])
 			expect(t, "the fleet", got, r.stateInFleet())
 			counts := map[string]float64{}
-			r.observer.VisitFleet(t.Context(), r.State(), func(_ *intent.Object, c *response.ClusterStatus, _ int) { counts[string(c.State)]++ })
+			r.observer.VisitFleet(t.Context(), r.State(), func(_ *intent.Object, c *response.ClusterStatus, _ int) { counts[string(c.Sync.State)]++ })
 			expect(t, "the metric", counts, r.stateMetric())
 		})
 	}

@@ -10,6 +10,5 @@
 // A cluster that is behind has the configuration of an earlier revision. acknowledged.go finds that
 // revision, and history.go builds its objects again, so the store keeps nothing else for it.
 //
-// diagnosis.go adds the findings of package doctor. They affect only the state of a whole cluster, so
-// no rollout waits for them.
+// That state is the sync condition. Each status also has a health condition, which package health evaluates.
 package delivery

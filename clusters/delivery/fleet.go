@@ -32,13 +32,15 @@ func (o *Observer) VisitFleet(ctx context.Context, st *state.State, visit func(c
 func (v *view) briefStatus(cluster intent.Path, isBuilt bool, failures map[intent.Path]int) (status response.ClusterStatus, problems int) {
 	if summary := v.Snapshots.Summary(cluster); summary != nil && isBuilt {
 		problems = summary.Problems + failures[cluster]
-		return v.evidence(summary).status(problems), problems
+		status = v.evidence(summary).status(problems)
+	} else {
+		status = response.ClusterStatus{Cluster: cluster.ClusterName(), Sync: response.Condition{State: response.StateUnknown, Message: notBuiltMessage}, XDSStatus: v.xdsStatus(cluster)}
+		if agent := newAgentReport(v.state, cluster); agent != nil {
+			status.Agent = &agent.AgentStatus
+		}
 	}
-	status = response.ClusterStatus{Cluster: cluster.ClusterName(), State: response.StateUnknown, Message: notBuiltMessage, XDSStatus: v.xdsStatus(cluster)}
-	if agent := newAgentReport(v.state, cluster); agent != nil {
-		status.Agent = &agent.AgentStatus
-	}
-	return status, 0
+	status.Health = v.healthOf(cluster, &status.XDSStatus).Condition("")
+	return status, problems
 }
 
 // Fleet returns the totals of the fleet, and the worst clusters and groups up to a limit. A node that has just
@@ -46,6 +48,7 @@ func (v *view) briefStatus(cluster intent.Path, isBuilt bool, failures map[inten
 func (o *Observer) Fleet(ctx context.Context, st *state.State, limit int) response.FleetStatus {
 	o.waitForCache(ctx, func() bool { return o.isBuilt(st.Revision()) && o.Snapshots.IsComplete() })
 	out := response.FleetStatus{Revision: st.Revision(), BuiltRevision: o.Snapshots.Revision(), NeedsAttention: []response.ListedCluster{}}
+	out.Clusters.Health = map[response.State]int{}
 	var all []*equalClusters
 	byCondition := map[condition]*equalClusters{}
 	out.SilentMembers = o.VisitFleet(ctx, st, func(cluster *intent.Object, c *response.ClusterStatus, problems int) {
@@ -53,10 +56,10 @@ func (o *Observer) Fleet(ctx context.Context, st *state.State, limit int) respon
 		if oldest := c.Lag.OldestRevision; c.Lag.Types > 0 {
 			out.OldestUnacknowledgedRevision = min(cmp.Or(out.OldestUnacknowledgedRevision, oldest), oldest)
 		}
-		if c.State == response.StateInSync {
+		if !needsAttention(c) {
 			return
 		}
-		key := condition{state: c.State, message: c.Message, isBehind: c.Lag.Types > 0}
+		key := condition{sync: c.Sync, health: c.Health, isBehind: c.Lag.Types > 0}
 		if summary := o.Snapshots.Summary(cluster.Path); summary != nil {
 			key.objects = summary.Len()
 		}
@@ -73,10 +76,22 @@ func (o *Observer) Fleet(ctx context.Context, st *state.State, limit int) respon
 
 // A condition is equal for clusters that the status of the fleet lists together.
 type condition struct {
-	state    response.State
-	message  string
-	isBehind bool
-	objects  int // tells shops from data centers, even if each shop has objects with its own name
+	sync, health response.Condition
+	isBehind     bool
+	objects      int // tells shops from data centers, even if each shop has objects with its own name
+}
+
+// rank orders conditions, the worst first. Failing calls are as urgent as a rejected configuration.
+func (c condition) rank() int {
+	rank := slices.Index(response.ClusterStates, c.sync.State)
+	if c.health.State == response.StateDegraded {
+		return min(rank, slices.Index(response.ClusterStates, response.StateRejected))
+	}
+	return rank
+}
+
+func needsAttention(c *response.ClusterStatus) bool {
+	return c.Sync.State != response.StateInSync || c.Health.State == response.StateDegraded
 }
 
 // equalClusters are the clusters with one condition, in path order, and their lags.
@@ -100,14 +115,14 @@ func listWorst(st *state.State, all []*equalClusters, limit int, groups *[]respo
 		}
 	}
 	slices.SortFunc(entries, func(a, b equalClusters) int {
-		return cmp.Or(cmp.Compare(slices.Index(response.ClusterStates, a.state), slices.Index(response.ClusterStates, b.state)), natural.Compare(a.clusters[0], b.clusters[0]))
+		return cmp.Or(cmp.Compare(a.rank(), b.rank()), natural.Compare(a.clusters[0], b.clusters[0]))
 	})
 	for _, e := range entries[:min(len(entries), limit)] {
 		largest := e.lags[0]
 		for _, lag := range e.lags {
 			largest = response.Lag{Types: max(largest.Types, lag.Types), OldestRevision: min(largest.OldestRevision, lag.OldestRevision)}
 		}
-		out = append(out, response.ListedCluster{Cluster: st.NameClusters(groups, e.clusters)[0], State: e.state, Message: e.message, Lag: largest})
+		out = append(out, response.ListedCluster{Cluster: st.NameClusters(groups, e.clusters)[0], Sync: e.sync, Health: e.health, Lag: largest})
 	}
 	return out
 }
@@ -122,10 +137,11 @@ func addToTotals(t *response.FleetTotals, c *response.ClusterStatus, problems in
 	default:
 		t.NeverSeen++
 	}
-	if c.State != response.StateInSync {
+	t.Health[c.Health.State]++
+	if needsAttention(c) {
 		t.NeedsAttention++
 	}
-	if c.State == response.StateUnknown {
+	if c.Sync.State == response.StateUnknown {
 		t.Unknown++
 	}
 	if problems > 0 {

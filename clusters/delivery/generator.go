@@ -27,7 +27,7 @@ func (o *Observer) generatorStates(ctx context.Context, st *state.State, generat
 	out := map[intent.Path]response.IntentDelivery{}
 	add := func(cluster intent.Path, state response.State, message string, problems ...response.IntentProblem) {
 		if st.Get(cluster) != nil { // the leader may be at another revision
-			out[cluster] = response.IntentDelivery{State: state, Message: message, Problems: problems}
+			out[cluster] = response.IntentDelivery{Sync: response.Condition{State: state, Message: message}, Problems: problems}
 		}
 	}
 	report := o.generatorReport(ctx, st, plugin.Query{Generator: generator})

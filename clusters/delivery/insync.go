@@ -58,9 +58,6 @@ func (e *evidence) clusterState(lag response.Lag, problems int) (response.State,
 	} else if problems > 1 {
 		add(response.StateIncomplete, fmt.Sprintf("it has %d generation problems", problems))
 	}
-	if reason := e.explainFaults(); reason != "" {
-		add(response.StateMisconfigured, reason)
-	}
 	if e.xds.Connectivity == response.Disconnected {
 		worst = response.StateDisconnected
 	} else if !isPresent {

@@ -59,18 +59,19 @@ func (o *Observer) Intent(ctx context.Context, st *state.State, p intent.Path, d
 	for _, cluster := range listed {
 		_, isAffected := slices.BinarySearch(affected, cluster)
 		d, content := contents.deliveryWithRemoval(removal, cluster, isAffected, since)
-		if !isAffected && d.State == response.StateInSync {
+		if !isAffected && d.Sync.State == response.StateInSync {
 			continue
 		}
-		key := deliveryKey{content: content}
+		d.Health = v.healthOf(cluster, new(v.xdsStatus(cluster))).Condition(p)
+		key := deliveryKey{content: content, health: d.Health}
 		if len(d.StillInForce) > 0 {
 			key.stillInForce = unique.Make(fmt.Sprint(d.StillInForce))
 		}
-		if u, ok := unanswered[cluster]; ok && !isWorse(d.State, u.State) {
-			d.State, d.Message, d.Problems = u.State, u.Message, slices.Concat(d.Problems, u.Problems)
+		if u, ok := unanswered[cluster]; ok && !isWorse(d.Sync.State, u.Sync.State) {
+			d.Sync.State, d.Sync.Message, d.Problems = u.Sync.State, u.Sync.Message, slices.Concat(d.Problems, u.Problems)
 			key.failures = fmt.Sprint(u.Problems)
 		}
-		if key.state, key.message = d.State, d.Message; byKey[key] == nil {
+		if key.state, key.message = d.Sync.State, d.Sync.Message; byKey[key] == nil {
 			byKey[key] = &equalDeliveries{delivery: d}
 			all = append(all, byKey[key])
 		}
@@ -81,6 +82,9 @@ func (o *Observer) Intent(ctx context.Context, st *state.State, p intent.Path, d
 			d := equal.delivery
 			if d.Cluster = name; d.Problems == nil {
 				d.Problems = []response.IntentProblem{}
+			}
+			if cluster := intent.ParseClusterName(name); st.Facts(cluster).Facts != nil {
+				d.Findings, _ = v.healthOf(cluster, new(v.xdsStatus(cluster))).Findings(p, canRead, canRead)
 			}
 			out = append(out, d)
 		}
@@ -94,6 +98,7 @@ type deliveryKey struct {
 	content, stillInForce unique.Handle[string]
 	state                 response.State
 	message               string
+	health                response.Condition
 	failures              string // of external generators
 }
 
@@ -176,18 +181,18 @@ func (c *intentContents) delivery(cluster intent.Path, since intent.Revision) (r
 	out := response.IntentDelivery{Objects: content.refs, Problems: content.problems}
 	switch {
 	case len(out.Problems) > 0:
-		out.State, out.Message = response.StateIncomplete, "some of its objects could not be generated: see problems"
+		out.Sync.State, out.Sync.Message = response.StateIncomplete, "some of its objects could not be generated: see problems"
 	case summary == nil:
-		out.State, out.Message = response.StatePending, notBuiltMessage
+		out.Sync.State, out.Sync.Message = response.StatePending, notBuiltMessage
 	case len(content.objects) == 0:
-		out.State, out.Message = response.StateInSync, "this cluster needs no objects for it"
+		out.Sync.State, out.Sync.Message = response.StateInSync, "this cluster needs no objects for it"
 	default:
 		// Unless a report names objects, none of a type is in a worse state than the newest.
 		e, objects := c.evidence(summary), content.newest
 		if e.installer != nil && len(e.installer.Objects) > 0 || e.agent != nil && len(e.agent.Unused) > 0 {
 			objects = content.objects
 		}
-		out.State, out.Message = e.worstState(objects, since)
+		out.Sync.State, out.Sync.Message = e.worstState(objects, since)
 	}
 	return out, content.text
 }
@@ -195,7 +200,7 @@ func (c *intentContents) delivery(cluster intent.Path, since intent.Revision) (r
 // deliveryWithRemoval is like delivery, with the former objects that are still in force. A cluster that the
 // intent does not affect has only those.
 func (c *intentContents) deliveryWithRemoval(r *removal, cluster intent.Path, isAffected bool, since intent.Revision) (response.IntentDelivery, unique.Handle[string]) {
-	d, content := response.IntentDelivery{State: response.StateInSync, Objects: []response.ObjectRef{}}, unique.Make("")
+	d, content := response.IntentDelivery{Sync: response.Condition{State: response.StateInSync}, Objects: []response.ObjectRef{}}, unique.Make("")
 	if isAffected {
 		d, content = c.delivery(cluster, since)
 	}

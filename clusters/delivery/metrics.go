@@ -51,7 +51,8 @@ func newFleetDesc(name, help string, labels ...string) *prometheus.Desc {
 
 var (
 	fleetClusters     = newFleetDesc("clusters", "Clusters, by connectivity: Connected, Disconnected, NeverSeen. Only the leader exports the metrics of the fleet.", "connectivity")
-	fleetStates       = newFleetDesc("cluster_states", "Clusters, by state: Quarantined, Rejected, Unverified, Incomplete, Misconfigured, Pending, Disconnected, NeverSeen, Unknown, InSync.", "state")
+	fleetStates       = newFleetDesc("cluster_states", "Clusters, by sync state: Quarantined, Rejected, Unverified, Incomplete, Pending, Disconnected, NeverSeen, Unknown, InSync.", "state")
+	fleetHealth       = newFleetDesc("cluster_health", "Clusters, by health: Degraded, Progressing, Unknown, Healthy.", "state")
 	fleetDisconnected = newFleetDesc("disconnected_clusters", "Clusters that were connected once and have been disconnected for longer than 5m, 1h and 1d.", "longer_than")
 	fleetBehind       = newFleetDesc("behind_clusters", "Connected clusters that have not acknowledged their current configuration.")
 	fleetInstallers   = newFleetDesc("installers", "Clusters whose installer has reported, by the state of their bundle: InSync, Pending, Rejected.", "state")
@@ -71,7 +72,7 @@ var disconnectedPeriods = []struct {
 
 // Describe implements prometheus.Collector.
 func (c *fleetCollector) Describe(descs chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{fleetClusters, fleetStates, fleetDisconnected, fleetBehind, fleetInstallers, fleetUnused, fleetHeldBack, fleetLag} {
+	for _, d := range []*prometheus.Desc{fleetClusters, fleetStates, fleetHealth, fleetDisconnected, fleetBehind, fleetInstallers, fleetUnused, fleetHeldBack, fleetLag} {
 		descs <- d
 	}
 }
@@ -94,11 +95,12 @@ func (c *fleetCollector) Collect(metrics chan<- prometheus.Metric) {
 	now := c.observer.Now()
 	connectivity, disconnected := map[response.Connectivity]int{}, make([]int, len(disconnectedPeriods))
 	behindClusters, behind := 0, map[clusterType]unacknowledged{}
-	states, installers := map[response.State]int{}, map[response.State]int{}
+	states, healths, installers := map[response.State]int{}, map[response.State]int{}, map[response.State]int{}
 	unused, heldBack := 0, 0
 	// The queries to the other nodes have a time limit of their own.
 	c.observer.VisitFleet(context.Background(), st, func(o *intent.Object, status *response.ClusterStatus, _ int) {
-		states[status.State]++
+		states[status.Sync.State]++
+		healths[status.Health.State]++
 		if status.Installer != nil {
 			installers[status.Installer.State]++
 		}
@@ -117,7 +119,7 @@ func (c *fleetCollector) Collect(metrics chan<- prometheus.Metric) {
 				}
 			}
 		case response.Connected:
-			if status.Lag.Types > 0 || status.State == response.StateUnknown {
+			if status.Lag.Types > 0 || status.Sync.State == response.StateUnknown {
 				behindClusters++
 				c.addLaggingTypes(behind, o.Path, status, now)
 			}
@@ -126,6 +128,9 @@ func (c *fleetCollector) Collect(metrics chan<- prometheus.Metric) {
 	c.behind = behind
 	for _, value := range []response.Connectivity{response.Connected, response.Disconnected, response.NeverSeen} {
 		gauge(fleetClusters, float64(connectivity[value]), string(value))
+	}
+	for _, state := range response.HealthStates {
+		gauge(fleetHealth, float64(healths[state]), string(state))
 	}
 	for _, state := range response.ClusterStates {
 		gauge(fleetStates, float64(states[state]), string(state))

@@ -8,7 +8,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/clusters"
-	"github.com/meshwright/meshwright/clusters/doctor"
+	"github.com/meshwright/meshwright/clusters/health"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/plugin"
@@ -37,7 +37,7 @@ type Observer struct {
 	Now          func() time.Time
 	BuildTimeout time.Duration // limits each wait for the snapshot cache
 
-	faults         doctor.FaultCache
+	findings       health.Cache
 	changedObjects changedObjectsCache
 }
 
@@ -91,7 +91,7 @@ type view struct {
 	silent  []string // nodes that did not answer
 	wanted  map[wantedKey][]wantedVersion
 
-	faultsOf func(intent.Path) []string
+	evaluator *health.Evaluator
 }
 
 // maxDetailedReports is the number of clusters up to which the other nodes are asked for their
@@ -102,7 +102,7 @@ const maxDetailedReports = 200
 // clusters, in less detail.
 func (o *Observer) newView(ctx context.Context, st *state.State, only ...intent.Path) *view {
 	v := &view{Observer: o, state: st, now: o.Now(), wanted: map[wantedKey][]wantedVersion{}}
-	v.faultsOf = o.faults.Faults(st, v.now)
+	v.evaluator = health.NewEvaluator(st, v.now, &o.findings)
 	if len(only) > maxDetailedReports {
 		only = nil
 	}
@@ -132,8 +132,6 @@ func (v *view) xdsStatus(cluster intent.Path) response.XDSStatus {
 
 // evidence is the current configuration of one cluster, and all its reports.
 type evidence struct {
-	faults func(intent.Path) []string // by the facts; only the state of a whole cluster depends on them
-
 	state     *state.State
 	now       time.Time
 	summary   *snapshot.Summary
@@ -149,7 +147,7 @@ func (v *view) evidence(summary *snapshot.Summary) *evidence {
 	xds.Types = withWantedVersions(xds.Types, wanted)
 	lagging := applyLaggingReplicas(&xds, wanted)
 	e := &evidence{
-		state: v.state, now: v.now, summary: summary, xds: xds, faults: v.faultsOf, lagging: lagging,
+		state: v.state, now: v.now, summary: summary, xds: xds, lagging: lagging,
 		installer: newInstallerReport(v.state, summary), agent: newAgentReport(v.state, summary.Cluster),
 	}
 	if e.hasOnlyInstaller() { // it needs no connection, and anybody can dial its name

@@ -36,7 +36,7 @@ func TestRefusalsInStatus(t *testing.T) {
 	check := func(what string, state response.State, message string, refusals ...response.Refusal) {
 		t.Helper()
 		compare := func(s *response.ClusterStatus) {
-			expect(t, what, []any{state, message, refusals}, []any{s.State, s.Message, append([]response.Refusal(nil), s.Refusals...)})
+			expect(t, what, []any{state, message, refusals}, []any{s.Sync.State, s.Sync.Message, append([]response.Refusal(nil), s.Refusals...)})
 		}
 		compare(new(r.observer.Cluster(t.Context(), r.State(), c0, func(...intent.Path) bool { return true })))
 		r.observer.Fleet(t.Context(), r.State(), 1) // waits for all snapshots

@@ -103,8 +103,8 @@ func (r *removal) objectsAt(revision intent.Revision, cluster intent.Path) (out 
 // addTo adds the former objects whose removal a cluster has not confirmed to the intent's delivery.
 func (r *removal) addTo(d *response.IntentDelivery, v *view, cluster intent.Path, since intent.Revision) {
 	worsen := func(state response.State, message string) {
-		if isWorse(state, d.State) && (d.State == response.StateInSync || len(d.StillInForce) > 0 && len(d.Objects) == 0) {
-			d.State, d.Message = state, message
+		if isWorse(state, d.Sync.State) && (d.Sync.State == response.StateInSync || len(d.StillInForce) > 0 && len(d.Objects) == 0) {
+			d.Sync.State, d.Sync.Message = state, message
 		}
 	}
 	summary := v.Snapshots.Summary(cluster)
@@ -113,7 +113,7 @@ func (r *removal) addTo(d *response.IntentDelivery, v *view, cluster intent.Path
 		return
 	}
 	e := v.evidence(summary)
-	if d.State != response.StateInSync && e.xds.Connectivity == response.Connected {
+	if d.Sync.State != response.StateInSync && e.xds.Connectivity == response.Connected {
 		return // it is on its way, and a large fleet should not be built twice
 	}
 	acknowledged := e.bundleRevision()

@@ -138,14 +138,14 @@ func (r *rig) status() response.ClusterStatus {
 // clusterState returns the state and the message in the cluster's status.
 func (r *rig) clusterState() string {
 	status := r.status()
-	return string(status.State) + " " + status.Message
+	return string(status.Sync.State) + " " + status.Sync.Message
 }
 
 // stateInFleet is like clusterState, but reads the fleet's status.
 func (r *rig) stateInFleet() string {
 	for _, c := range r.observer.Fleet(r.t.Context(), r.State(), 10).NeedsAttention {
 		if c.Cluster == c0.ClusterName() {
-			return string(c.State) + " " + c.Message
+			return string(c.Sync.State) + " " + c.Sync.Message
 		}
 	}
 	return "InSync "
@@ -185,7 +185,7 @@ func (r *rig) deliveries(p intent.Path) []response.IntentDelivery {
 func (r *rig) states(p intent.Path) map[string]string {
 	out := map[string]string{}
 	for _, d := range r.deliveries(p) {
-		out[d.Cluster] = string(d.State)
+		out[d.Cluster] = string(d.Sync.State)
 	}
 	return out
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/clusters/health"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot"
 )
@@ -27,11 +28,11 @@ func (o *Observer) Rollout(ctx context.Context, st *state.State, rollout *intent
 	for _, cluster := range watched {
 		summary := o.Snapshots.Summary(cluster)
 		if summary == nil || !isBuilt {
-			out[cluster.ClusterName()] = response.RolloutCluster{State: response.StatePending, Message: notBuiltMessage}
+			out[cluster.ClusterName()] = response.RolloutCluster{Sync: response.Condition{State: response.StatePending, Message: notBuiltMessage}, Health: response.Condition{State: response.StateUnknown}}
 			continue
 		}
 		e := v.evidence(summary)
-		out[cluster.ClusterName()] = RolloutState(st, spec, cluster, RolloutEvidence{
+		c := RolloutState(st, spec, cluster, RolloutEvidence{
 			XDSStatus: e.xds, NeedsInstaller: summary.HasAmbientPods(),
 			IsBundleCurrent: e.installer != nil && e.installer.State != response.StatePending,
 			IsReportCurrent: e.isAgentReportCurrent(),
@@ -46,8 +47,25 @@ func (o *Observer) Rollout(ctx context.Context, st *state.State, rollout *intent
 				},
 			},
 		})
+		report := v.healthOf(cluster, &e.xds)
+		c.Health = report.RolloutCondition(st, spec)
+		if c.Sync.State == response.StateInSync {
+			c.Evidence = e.strongest(report)
+		}
+		out[cluster.ClusterName()] = c
 	}
 	return out
+}
+
+// strongest returns the best kind of evidence that the cluster gives.
+func (e *evidence) strongest(report *health.Report) response.Evidence {
+	switch {
+	case report.SeesProxies():
+		return response.EvidenceProxies
+	case e.isViaAgent() && e.agent != nil && len(e.agent.Istiods) > 0:
+		return response.EvidenceIstiod
+	}
+	return response.EvidenceAcknowledgment
 }
 
 // RolloutEvidence is the input of [RolloutState] that is not in the store.
@@ -78,7 +96,7 @@ func watchedClusters(st *state.State, r *intent.RolloutSpec) (out []intent.Path)
 func RolloutState(st *state.State, r *intent.RolloutSpec, cluster intent.Path, d RolloutEvidence) response.RolloutCluster {
 	name := cluster.ClusterName()
 	step := r.Progress.Steps[slices.IndexFunc(r.Progress.Steps, func(s waves.Step) bool { return s.Has(name) })]
-	c := acknowledgment{RolloutEvidence: d, require: r.Strategy.Require, since: intent.Revision(step.StartRevision), known: r.KnownFailures[name]}
+	c := acknowledgment{RolloutEvidence: d, since: intent.Revision(step.StartRevision), known: r.KnownFailures[name]}
 	if step.RollbackRevision > 0 {
 		c.since = intent.Revision(step.RollbackRevision)
 	}
@@ -93,33 +111,32 @@ func RolloutState(st *state.State, r *intent.RolloutSpec, cluster intent.Path, d
 	}
 	isHeardOf := installer != nil || hasXDS && !d.NeedsInstaller && (d.Connectivity == response.Connected || acknowledged >= c.since)
 	if !isHeardOf && step.RollbackRevision == 0 {
-		return response.RolloutCluster{State: response.StateDisconnected, Message: "its istiod or its installer has not reported"}
+		return response.RolloutCluster{Sync: response.Condition{State: response.StateDisconnected, Message: "its istiod or its installer has not reported"}}
 	}
 	// A rollback does not wait for the istiod behind an agent. The lack of that istiod may be the
 	// reason for the rollback, and the agent no longer serves the change to any istiod.
-	if step.RollbackRevision == 0 && (hasXDS && hasAgent(st, cluster, &d.XDSStatus) || c.require == waves.ProxiesInSync) {
+	if step.RollbackRevision == 0 && hasXDS && hasAgent(st, cluster, &d.XDSStatus) {
 		c.checkAgent(st.AgentStatus(cluster), acknowledged)
 	}
 	switch {
 	case c.rejection != "":
-		return response.RolloutCluster{State: response.StateRejected, Message: c.rejection}
+		return response.RolloutCluster{Sync: response.Condition{State: response.StateRejected, Message: c.rejection}}
 	case c.missing == "":
-		return response.RolloutCluster{State: response.StateInSync}
+		return response.RolloutCluster{Sync: response.Condition{State: response.StateInSync}}
 	case d.Connectivity == response.Connected && c.isUnverified:
-		return response.RolloutCluster{State: response.StateUnverified, Message: c.missing}
+		return response.RolloutCluster{Sync: response.Condition{State: response.StateUnverified, Message: c.missing}}
 	case d.Connectivity == response.Connected:
-		return response.RolloutCluster{State: response.StatePending, Message: c.missing}
+		return response.RolloutCluster{Sync: response.Condition{State: response.StatePending, Message: c.missing}}
 	}
-	return response.RolloutCluster{State: response.StateDisconnected, Message: c.missing}
+	return response.RolloutCluster{Sync: response.Condition{State: response.StateDisconnected, Message: c.missing}}
 }
 
 // acknowledgment checks the reports of one cluster. Each counts if it is about the current
 // configuration, or about any since the cluster's step: a busy cluster is always a little behind.
 type acknowledgment struct {
 	RolloutEvidence
-	require waves.Requirement
-	since   intent.Revision
-	known   intent.Failures // are not the fault of the rollout
+	since intent.Revision
+	known intent.Failures // are not the fault of the rollout
 
 	missing, rejection string // the first ones that were found
 	isUnverified       bool   // missing is an error that the agent has reported
@@ -167,14 +184,11 @@ func (c *acknowledgment) checkAgent(agent intent.AgentStatus, acknowledged inten
 		return
 	}
 	c.miss(agent.Report.AckError)
-	if c.missing == "" && c.require != waves.Acknowledged { // an istiod that is still starting lacks objects, and rejects none
+	if c.missing == "" { // an istiod that is still starting lacks objects, and rejects none
 		c.miss(agent.Report.ReadError)
 		c.checkFailures("istiod does not use", agent.Report.UnusedCount(), agent.Report.Failures())
 	}
 	c.isUnverified = c.missing != ""
-	if c.require == waves.ProxiesInSync && !agent.Report.HasProxiesInSync() {
-		c.miss("its agent has not seen all proxies in sync")
-	}
 }
 
 func (c *acknowledgment) checkFailures(complaint string, count int, failures []intent.FailedObject) {

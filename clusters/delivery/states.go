@@ -81,7 +81,7 @@ func (s *States) Intent(ctx context.Context, p intent.Path) (out IntentState) {
 	if p.Kind() == intent.KindGenerator { // it also waits for answers, of which only the leader knows
 		deliveries, groups, _ := v.Intent(ctx, v.state, p, 0, revision, s.canRead)
 		for _, d := range deliveries {
-			out.add(d.State, len(response.ExpandClusters([]string{d.Cluster}, groups)))
+			out.add(d.Sync.State, len(response.ExpandClusters([]string{d.Cluster}, groups)))
 		}
 		s.Deliveries += out.Total
 		return out
@@ -95,7 +95,7 @@ func (s *States) Intent(ctx context.Context, p intent.Path) (out IntentState) {
 			continue
 		}
 		d, _ := contents.deliveryWithRemoval(removal, cluster, true, revision)
-		out.add(d.State, 1)
+		out.add(d.Sync.State, 1)
 		s.Deliveries++
 	}
 	for _, cluster := range s.clustersBehind() {
@@ -106,8 +106,8 @@ func (s *States) Intent(ctx context.Context, p intent.Path) (out IntentState) {
 		if !removal.mayHaveIntent(cluster) {
 			continue
 		}
-		if d, _ := contents.deliveryWithRemoval(removal, cluster, false, revision); d.State != response.StateInSync {
-			out.add(d.State, 1)
+		if d, _ := contents.deliveryWithRemoval(removal, cluster, false, revision); d.Sync.State != response.StateInSync {
+			out.add(d.Sync.State, 1)
 		}
 	}
 	return out
@@ -130,7 +130,7 @@ func (s *States) builderOf(p intent.Path) func(cluster intent.Path) *snapshot.Sn
 func (s *States) isClusterInSync(cluster intent.Path) bool {
 	isInSync, isKnown := s.isInSync[cluster]
 	if !isKnown {
-		isInSync = s.Cluster(cluster).State == response.StateInSync
+		isInSync = s.Cluster(cluster).Sync.State == response.StateInSync
 		s.isInSync[cluster] = isInSync
 	}
 	return isInSync

@@ -21,6 +21,8 @@ func (c ClusterState) failure(s *waves.Strategy) string {
 	switch isLate := c.For >= waves.Duration(s.Timeout); {
 	case c.State == response.StateRejected:
 		return "rejects the change: " + c.Message
+	case c.State == response.StateDegraded:
+		return "is degraded since the change: " + c.Message
 	case (c.State == response.StatePending || c.State == response.StateUnverified) && isLate:
 		return "has not confirmed the change within " + s.Timeout + ": " + c.Message
 	case c.isAbsent(s) && isLate && s.Absent.Policy == waves.Late:
@@ -31,6 +33,18 @@ func (c ClusterState) failure(s *waves.Strategy) string {
 
 func (c ClusterState) isAbsent(s *waves.Strategy) bool {
 	return c.State == response.StateDisconnected && c.For >= waves.Duration(s.Absent.After)
+}
+
+// decisiveCondition returns the health of a cluster if it holds up the rollout, and otherwise its sync
+// condition. A rollback ignores health, because it may not repair the problem that caused it.
+func decisiveCondition(phase waves.Phase, c response.RolloutCluster) response.Condition {
+	switch {
+	case c.Sync.State != response.StateInSync, phase == waves.RollingBack, response.IsReady(c.Sync, c.Health):
+		return c.Sync
+	case c.Health.State == response.StateProgressing:
+		c.Health.State = response.StatePending
+	}
+	return c.Health
 }
 
 // watch holds this leader's observations of an active rollout.
@@ -54,7 +68,8 @@ func (w *watch) observe(phase waves.Phase, states map[string]response.RolloutClu
 		w.lasted = map[string]map[response.State]time.Duration{}
 	}
 	out := make(map[string]ClusterState, len(states))
-	for name, c := range states {
+	for name, conditions := range states {
+		c := decisiveCondition(phase, conditions)
 		switch lasted := w.lasted[name]; {
 		case c.State == response.StateInSync:
 			delete(w.lasted, name)

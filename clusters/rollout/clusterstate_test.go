@@ -31,27 +31,20 @@ func TestRolloutState(t *testing.T) {
 		return intent.ClusterStatus{Agent: &intent.AgentStatus{Acknowledgment: intent.Acknowledgment{Revision: after}, Report: &report}}
 	}
 	for _, tc := range []struct {
-		require waves.Requirement
-		report  intent.ClusterStatus
-		want    string
+		report intent.ClusterStatus
+		want   string
 	}{
-		{waves.Acknowledged, agent(after, 0, fresh), "InSync "},
-		{waves.Accepted, agent(before, 2, known), "Pending no agent has reported that istiod has the change"},
-		{waves.Acknowledged, agent(before, 2, known), "Pending no agent has reported that istiod has the change"},
-		{waves.Acknowledged, failing(intent.AgentReport{AckError: "no istiod"}), "Unverified no istiod"},
-		{waves.Acknowledged, failing(intent.AgentReport{ReadError: "no token"}), "InSync "},
-		{waves.Accepted, failing(intent.AgentReport{AckError: "no istiod"}), "Unverified no istiod"},
-		{waves.Accepted, failing(intent.AgentReport{AckError: "it is starting", Istiods: []intent.Istiod{{}}, Objects: 9}), "Unverified it is starting"},
-		{waves.Accepted, failing(intent.AgentReport{ReadError: "no token"}), "Unverified no token"},
-		{waves.Accepted, failing(intent.AgentReport{}), "InSync "}, // an agent that is not told to read back
-		{waves.ProxiesInSync, failing(intent.AgentReport{Istiods: []intent.Istiod{{}}, ReadError: "the second is down"}), "Unverified the second is down"},
-		{waves.Accepted, agent(after, 0, known), "InSync "},
-		{waves.Accepted, agent(after, 2, fresh), "Rejected istiod does not use AuthorizationPolicy shop/" + policy.Name + ": no"},
-		{waves.ProxiesInSync, agent(after, 1, known), "Pending its agent has not seen all proxies in sync"},
-		{waves.ProxiesInSync, agent(after, 2, known), "InSync "},
-		{waves.Acknowledged, intent.ClusterStatus{Installer: &intent.InstallerStatus{Acknowledgment: intent.Acknowledgment{Revision: after}, Failed: 21, Failures: []intent.FailedObject{known}}}, "Pending the installer could not apply more objects than before, and the report names only some of them"},
-		{waves.Acknowledged, intent.ClusterStatus{Installer: &intent.InstallerStatus{Acknowledgment: intent.Acknowledgment{Revision: before}}}, "Pending its installer has not applied the bundle"},
-		{waves.Acknowledged, intent.ClusterStatus{Installer: &intent.InstallerStatus{Acknowledgment: intent.Acknowledgment{Revision: after}, Failures: []intent.FailedObject{fresh}}}, "Rejected the installer could not apply AuthorizationPolicy shop/" + policy.Name + ": no"},
+		{agent(before, 2, known), "Pending no agent has reported that istiod has the change"},
+		{failing(intent.AgentReport{AckError: "no istiod"}), "Unverified no istiod"},
+		{failing(intent.AgentReport{AckError: "it is starting", Istiods: []intent.Istiod{{}}, Objects: 9}), "Unverified it is starting"},
+		{failing(intent.AgentReport{ReadError: "no token"}), "Unverified no token"},
+		{failing(intent.AgentReport{}), "InSync "}, // an agent that is not told to read back
+		{failing(intent.AgentReport{Istiods: []intent.Istiod{{}}, ReadError: "the second is down"}), "Unverified the second is down"},
+		{agent(after, 0, known), "InSync "},
+		{agent(after, 2, fresh), "Rejected istiod does not use AuthorizationPolicy shop/" + policy.Name + ": no"},
+		{intent.ClusterStatus{Installer: &intent.InstallerStatus{Acknowledgment: intent.Acknowledgment{Revision: after}, Failed: 21, Failures: []intent.FailedObject{known}}}, "Pending the installer could not apply more objects than before, and the report names only some of them"},
+		{intent.ClusterStatus{Installer: &intent.InstallerStatus{Acknowledgment: intent.Acknowledgment{Revision: before}}}, "Pending its installer has not applied the bundle"},
+		{intent.ClusterStatus{Installer: &intent.InstallerStatus{Acknowledgment: intent.Acknowledgment{Revision: after}, Failures: []intent.FailedObject{fresh}}}, "Rejected the installer could not apply AuthorizationPolicy shop/" + policy.Name + ": no"},
 	} {
 		store, strategy := fleettest.Fleet(t, 2), firstWave("c0")
 		report := func(a intent.ClusterStatus, at time.Duration) {
@@ -64,7 +57,6 @@ func TestRolloutState(t *testing.T) {
 			}
 		}
 		report(agent(before, 2, known), 0)
-		strategy.Require = tc.require
 		rollout := start(t, store, strategy, split(t, "v1"))
 		report(tc.report, time.Minute)
 		got := delivery.RolloutState(store.State(), specOf(store.State(), rollout), cluster, delivery.RolloutEvidence{
@@ -75,8 +67,8 @@ func TestRolloutState(t *testing.T) {
 				Changed:  func() map[response.ObjectRef]bool { return nil },
 			},
 		})
-		if string(got.State)+" "+got.Message != tc.want {
-			t.Errorf("%s: got %v, want %s", tc.require, got, tc.want)
+		if string(got.Sync.State)+" "+got.Sync.Message != tc.want {
+			t.Errorf("got %v, want %s", got, tc.want)
 		}
 	}
 }
@@ -86,7 +78,7 @@ func TestSilentClusters(t *testing.T) {
 	store := fleettest.Fleet(t, 2)
 	rollout := start(t, store, firstWave("c0"), split(t, "v1"))
 	stateOf := func(c response.Connectivity) response.State {
-		return delivery.RolloutState(store.State(), specOf(store.State(), rollout), fleettest.ClusterPath(0), delivery.RolloutEvidence{XDSStatus: response.XDSStatus{Connectivity: c}}).State
+		return delivery.RolloutState(store.State(), specOf(store.State(), rollout), fleettest.ClusterPath(0), delivery.RolloutEvidence{XDSStatus: response.XDSStatus{Connectivity: c}}).Sync.State
 	}
 	if got := stateOf(response.Disconnected); got != response.StateDisconnected {
 		t.Errorf("a cluster that has not reported since the start is %s", got)
@@ -97,7 +89,7 @@ func TestSilentClusters(t *testing.T) {
 	var w watch
 	var states map[string]ClusterState
 	for i := range 30 {
-		flapping := map[string]response.RolloutCluster{"edge/c0": {State: []response.State{response.StateDisconnected, response.StatePending}[i%2]}}
+		flapping := map[string]response.RolloutCluster{"edge/c0": {Sync: response.Condition{State: []response.State{response.StateDisconnected, response.StatePending}[i%2]}}}
 		states = w.observe(waves.Progressing, flapping, fleettest.Epoch.Add(time.Duration(i)*time.Minute))
 	}
 	if d := Decide(store.State(), specOf(store.State(), rollout), states, fleettest.Epoch); d.Action != waves.Abort {

@@ -18,6 +18,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/clusters/delivery"
+	"github.com/meshwright/meshwright/clusters/health"
 	"github.com/meshwright/meshwright/internal/backoff"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
@@ -183,7 +184,10 @@ func (c *Controller) act(ctx context.Context, o *intent.Object, d Decision) {
 			}
 		}
 		control := &rules.RolloutControl{Rollout: o.Path, Action: d.Action, Reason: d.Reason}
-		decided, err := rules.Decide(st, rules.Command{Kind: rules.ControlRollout, At: time.Now().Truncate(time.Millisecond), By: Author, Control: control})
+		decided, err := rules.Decide(st, rules.Command{
+			Kind: rules.ControlRollout, At: time.Now().Truncate(time.Millisecond), By: Author, Control: control,
+			HealthProblems: health.NewEvaluator(c.config.Store.State(), time.Now(), nil).Problems,
+		})
 		if err != nil {
 			return nil, err
 		}

@@ -2357,11 +2357,6 @@ components:
               matchLabels: { type: object, additionalProperties: { type: string }, description: 'Clusters that have all of these labels.' }
         soak: { type: string, description: 'How long each wave is watched after it has confirmed the change, such as 10m.' }
         description: { type: string, description: 'The purpose of the change.' }
-        require:
-          type: string
-          enum: [acknowledged, accepted, proxies-in-sync]
-          default: accepted
-          description: 'The evidence that confirms the change: istiod has received it, uses it (if an agent can tell), or has passed it to all proxies (needs an agent).'
         timeout: { type: string, default: 10m, description: 'A connected cluster that has not confirmed after this time has failed.' }
         maxFailures: { type: integer, default: 0, description: 'How many clusters may fail without a rollback.' }
         absent:
@@ -2444,14 +2439,15 @@ components:
           description: 'The clusters that have got the change of an active rollout, by their names in the steps. Lists leave them out.'
           additionalProperties:
             type: object
-            required: [state]
+            required: [sync, health]
             additionalProperties: false
             properties:
-              state:
+              sync: { $ref: '#/components/schemas/SyncCondition' }
+              health: { $ref: '#/components/schemas/HealthCondition' }
+              evidence:
                 type: string
-                enum: [Rejected, Unverified, Pending, Disconnected, InSync]
-                description: "Unverified: the cluster's agent has the change, and can't show that istiod has it. It times out like Pending."
-              message: { type: string }
+                enum: [proxies, istiod, acknowledgment]
+                description: 'How far the confirmation reaches: the agent has checked the proxies, the agent has read the objects back from istiod, or istiod or an installer has acknowledged them.'
         warnings: { $ref: '#/components/schemas/Strings', description: 'The warnings of the write that has started it.' }
         running: { $ref: '#/components/schemas/RunningRollouts' }
         clusterGroups: { $ref: '#/components/schemas/ClusterGroups' }
@@ -2770,7 +2766,7 @@ components:
          OutOfScope, SidecarScope, NoGateway, NoGatewayRoute, NoEndpoints, Aborted, Redirected, TLSMode, Identity, Quarantined, RawPolicy,
          Outdated, DependsOnRequest, NeedsToken, Condition, NotEvaluated, UndeclaredHost, NotConfirmed, UnknownRevision, TooManyClusters,
          NoDNSCapture, NoReadyPod, NoKubernetesService, WrongPort, GatewayDown, NoSidecar, DifferentRoots, TrustDomain, ServiceAccount,
-         Misconfigured]
+         ProxyOutOfSync, ForeignPolicy, WrongLabels, CAExpired, Misconfigured]
     Outcome:
       type: object
       required: [verdict, message]
@@ -3132,17 +3128,36 @@ components:
             version: { type: string }
             message: { type: string }
             at: { type: string, format: date-time }
-    SyncState:
-      type: string
-      enum: [Quarantined, Rejected, Unverified, Incomplete, Misconfigured, Pending, Disconnected, NeverSeen, Unknown, InSync]
-      description: |
-        The state of a cluster in a word. The cluster needs attention in every state but InSync. A cluster that is present has
-        the first of these states that applies.
-        Rejected: it rejects or ignores a part of its configuration. Unverified: nothing shows that the istiod behind its agent
-        has the configuration, or that its bundle was applied. Incomplete: a part of its configuration could not be generated.
-        Misconfigured: its diagnosis has an error. Quarantined: an admin has shut it out, whether or not it is present.
-        Pending: it has not confirmed its current configuration yet. Disconnected: it is not connected. NeverSeen: it never was.
-        Unknown: this node has not built its configuration yet. InSync: it has confirmed its current configuration.
+    SyncCondition:
+      type: object
+      required: [state]
+      additionalProperties: false
+      description: 'Whether a cluster has its configuration, or the part of it that belongs to an intent or a rollout.'
+      properties:
+        state:
+          type: string
+          enum: [Quarantined, Rejected, Unverified, Incomplete, Pending, Sent, Disconnected, NeverSeen, Unknown, InSync]
+          description: |
+            Quarantined: an admin has shut the cluster out. Rejected: the cluster rejects or ignores a part of the configuration.
+            Unverified: nothing shows that the istiod behind the agent has it, or that the bundle was applied.
+            Incomplete: a part could not be generated. Pending: the cluster has not confirmed it yet. Sent: it is pending, and has left the hub.
+            Disconnected: the cluster is not connected. NeverSeen: it never was.
+            Unknown: this node has not built the configuration yet, or the history no longer tells. InSync: the cluster has confirmed it.
+        message: { type: string, description: 'The reason for the state.' }
+    HealthCondition:
+      type: object
+      required: [state]
+      additionalProperties: false
+      description: "Whether the configuration works, according to the facts that the cluster's agent reports."
+      properties:
+        state:
+          type: string
+          enum: [Degraded, Progressing, Unknown, Healthy]
+          description: |
+            Degraded: calls fail, or bypass a policy. Progressing: pods are starting, or proxies are receiving a change.
+            Unknown: facts are missing or old, or an object applies whose effect the hub does not know. Healthy: all checks pass.
+        reason: { type: string, description: 'The checks that cause the state, separated by commas.' }
+        message: { type: string, description: "A summary of these checks. The cluster's diagnosis has the details." }
     Connectivity: { type: string, enum: [Connected, Disconnected, NeverSeen] }
     Lag:
       type: object
@@ -3169,19 +3184,20 @@ components:
       properties:
         level:
           type: string
-          enum: [Error, Unknown, Warning]
-          description: 'Error: calls fail, or get around a policy. Unknown: a fact is missing or old. Warning: calls may fail later, or take a longer way.'
+          enum: [Error, Progressing, Unknown, Warning, Info]
+          description: 'Error: calls fail, or get around a policy. Unknown: a fact is missing or old. Warning: calls may fail later, or take a longer way. Progressing: it should go away by itself. Info: it is normal, such as an app without pods.'
         check: { type: string, description: 'The name of the check, such as DNSCapture.' }
         message: { type: string }
         fix: { type: string }
         intent: { type: string, description: "The path of the intent that needs the fact, or of the cluster's record." }
     Diagnosis:
       type: object
-      required: [cluster, level, findings]
+      required: [cluster, sync, health, findings]
       additionalProperties: false
       properties:
         cluster: { type: string, description: provider/cluster }
-        level: { type: string, enum: [Error, Unknown, Warning, OK], description: 'The worst level of all findings, also of the hidden ones.' }
+        sync: { $ref: '#/components/schemas/SyncCondition' }
+        health: { $ref: '#/components/schemas/HealthCondition' }
         reportedAt: { type: string, format: date-time, description: 'When the agent last confirmed the facts. Without news, that is stored once an hour.' }
         findings: { type: array, items: { $ref: '#/components/schemas/ClusterFinding' }, description: 'The worst first.' }
         hidden: { type: integer, description: 'The number of findings about intents that the caller may not read.' }
@@ -3217,13 +3233,13 @@ components:
         leftOut: { type: integer, description: 'How many clusters were not analyzed, because there are too many objects. Analyze them one by one.' }
     ClusterStatus:
       type: object
-      required: [cluster, state, revision, delivery, connectivity, connections, types, lag, problems, warnings]
+      required: [cluster, sync, health, revision, delivery, connectivity, connections, types, lag, problems, warnings]
       additionalProperties: false
       properties:
         silentMembers: { $ref: '#/components/schemas/SilentMembers' }
         cluster: { type: string, description: provider/cluster }
-        state: { $ref: '#/components/schemas/SyncState' }
-        message: { type: string, description: 'Why the cluster has the state.' }
+        sync: { $ref: '#/components/schemas/SyncCondition' }
+        health: { $ref: '#/components/schemas/HealthCondition' }
         revision: { type: integer, description: 'The store revision at which the configuration of the cluster last changed, or the revision at which the node started, if that is later.' }
         delivery: { type: string, enum: [xds, bundle, both] }
         connectivity: { $ref: '#/components/schemas/Connectivity' }
@@ -3322,20 +3338,13 @@ components:
           type: array
           items:
             type: object
-            required: [cluster, state, objects, problems]
+            required: [cluster, sync, health, objects, problems]
             additionalProperties: false
             properties:
               cluster: { type: string, description: 'provider/cluster, or a name in clusterGroups.' }
-              state:
-                type: string
-                enum: [Incomplete, Rejected, Unverified, Unknown, Disconnected, NeverSeen, Pending, Sent, InSync]
-                description: >-
-                  Pending: the objects are not built or not sent yet. Sent: istiod has not acknowledged them yet, or its agent has
-                  not reported that yet. Unverified: the cluster's agent has them, and nothing shows that istiod does.
-                  InSync: istiod has them, or the installer has applied them. Rejected: one of them does not take effect.
-                  Incomplete: some could not be generated. Disconnected and NeverSeen: the cluster can't confirm the removal of
-                  earlier objects. Unknown: the history no longer says whether it has any.
-              message: { type: string }
+              sync: { $ref: '#/components/schemas/SyncCondition' }
+              health: { $ref: '#/components/schemas/HealthCondition' }
+              findings: { type: array, items: { $ref: '#/components/schemas/ClusterFinding' }, description: 'The findings that concern the intent. A group of clusters has none.' }
               stillInForce:
                 type: array
                 description: 'Earlier objects of the intent, whose removal the cluster has not confirmed.'
@@ -3414,7 +3423,8 @@ components:
             neverSeen: { type: integer }
             behind: { type: integer, description: 'Clusters that have a lag, in whichever state.' }
             withProblems: { type: integer }
-            needsAttention: { type: integer, description: 'Clusters whose state is not InSync.' }
+            needsAttention: { type: integer, description: 'Clusters that are not InSync, or are Degraded.' }
+            health: { type: object, additionalProperties: { type: integer }, description: 'The number of clusters in each health state.' }
             unknown:
               type: integer
               description: >-
@@ -3422,15 +3432,15 @@ components:
                 They do not count as behind or as having problems.
         needsAttention:
           type: array
-          description: 'The first clusters whose state is not InSync: the worst states first, and then by name.'
+          description: 'The first clusters that need attention: the worst states first, and then by name.'
           items:
             type: object
-            required: [cluster, state, lag]
+            required: [cluster, sync, health, lag]
             additionalProperties: false
             properties:
               cluster: { type: string, description: 'provider/cluster, or a name in clusterGroups.' }
-              state: { $ref: '#/components/schemas/SyncState' }
-              message: { type: string, description: 'Why the cluster has the state.' }
+              sync: { $ref: '#/components/schemas/SyncCondition' }
+              health: { $ref: '#/components/schemas/HealthCondition' }
               lag: { $ref: '#/components/schemas/Lag', description: 'A group has the largest lag of its clusters.' }
         clusterGroups: { $ref: '#/components/schemas/ClusterGroups' }
         oldestUnacknowledgedRevision: { type: integer }
@@ -3450,17 +3460,17 @@ components:
         silentMembers: { $ref: '#/components/schemas/SilentMembers' }
     ClusterState:
       type: object
-      required: [cluster, state]
+      required: [cluster, sync, health]
       additionalProperties: false
       description: 'The state of a cluster in a line. The status of the cluster says more.'
       properties:
         cluster: { type: string, description: provider/cluster }
-        state: { $ref: '#/components/schemas/SyncState' }
+        sync: { $ref: '#/components/schemas/SyncCondition' }
+        health: { $ref: '#/components/schemas/HealthCondition' }
         since: { type: string, format: date-time, description: 'Since when the cluster has been connected, or disconnected.' }
         region: { type: string }
         zone: { type: string }
         labels: { $ref: '#/components/schemas/Labels' }
-        message: { type: string, description: 'Why the cluster has the state.' }
         problems: { type: integer, description: 'The number of generation problems, including external generators that fail.' }
     Login:
       type: object

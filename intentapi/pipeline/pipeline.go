@@ -39,6 +39,7 @@ var warners = []func(context.Context, *write) ([]string, error){
 	warnOfSuccessor,
 	warnOfNewTimeline,
 	warnOfHeldClusters,
+	warnOfFacts,
 	warnOfGrants,
 	warnOfUnencryptedKeys,
 	warnOfIgnoredFields,

@@ -1,12 +1,15 @@
 package pipeline
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/clusters/health"
 	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
@@ -63,16 +66,48 @@ func warnOfHeldClusters(ctx context.Context, w *write) ([]string, error) {
 
 // mayAffectHeldCluster is much cheaper than comparing the objects.
 func (w *write) mayAffectHeldCluster() bool {
-	if !w.state.HasAcknowledgments("") {
-		return false
-	}
-	var lists [][]intent.Path
+	return w.state.HasAcknowledgments("") && slices.ContainsFunc(state.UniteClusters(w.clustersOfUnits()...), w.state.IsHeld)
+}
+
+// clustersOfUnits returns the clusters of each intent that the write may affect, before and after the write.
+func (w *write) clustersOfUnits() (lists [][]intent.Path) {
 	for _, unit := range w.diff.Units() {
 		for _, st := range []*state.State{w.diff.Old, w.diff.New} {
 			lists = append(lists, w.diff.Clusters(st, st.Get(unit)))
 		}
 	}
-	return slices.ContainsFunc(state.UniteClusters(lists...), w.state.IsHeld)
+	return lists
+}
+
+// These limit the clusters whose facts a write is compared with, and the resulting warnings. The status covers all clusters.
+const maxCheckedClusters, maxFactWarnings = 100, 10
+
+// warnOfFacts warns if the facts that agents have reported contradict the written objects.
+func warnOfFacts(_ context.Context, w *write) (out []string, _ error) {
+	if w.SkipLint || !w.isValidated() || !w.state.HasAcknowledgments("") {
+		return nil, nil
+	}
+	written := state.ChangedPaths(w.diff.Changes)
+	records := slices.DeleteFunc(slices.Clone(written), func(p intent.Path) bool { return p.Kind() != intent.KindCluster })
+	lists := append(w.clustersOfUnits(), records)
+	slices.SortStableFunc(lists, func(a, b []intent.Path) int { return cmp.Compare(len(a), len(b)) }) // a data center before its shops
+
+	evaluator, isChecked, isListed := health.NewEvaluator(w.diff.New, time.Now(), nil), map[intent.Path]bool{}, map[string]bool{}
+	for _, list := range lists {
+		for _, cluster := range list[:min(len(list), maxCheckedClusters-len(isChecked))] {
+			canSee := func(p intent.Path) bool { return w.caller.CanSee == nil || w.caller.CanSee(cluster, p) }
+			if isChecked[cluster] || w.diff.New.Facts(cluster).Facts == nil || !canSee(cluster) {
+				continue
+			}
+			isChecked[cluster] = true
+			for _, message := range evaluator.Errors(cluster, written, canSee) {
+				if !isListed[message] && len(out) < maxFactWarnings {
+					out, isListed[message] = append(out, cluster.ClusterName()+" reports: "+message), true
+				}
+			}
+		}
+	}
+	return out, nil
 }
 
 func warnOfGrants(_ context.Context, w *write) ([]string, error) {

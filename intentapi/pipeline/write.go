@@ -10,6 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/intent/waves"
+	"github.com/meshwright/meshwright/clusters/health"
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
@@ -128,6 +129,10 @@ func (w *write) newCommand(operations Operations) error {
 
 // applyRules applies the command to a copy of the state, and starts the diff that the later stages read.
 func applyRules(_ context.Context, w *write) (err error) {
+	if w.Strategy != nil || w.command.Kind == rules.ControlRollout {
+		// With w.state, a write to any app on the same clusters would conflict with this one.
+		w.command.HealthProblems = health.NewEvaluator(w.Store.State(), time.Now(), nil).Problems
+	}
 	w.decision, err = rules.Decide(w.state, w.command)
 	if err != nil && w.supersedeRepeatedRollouts() {
 		w.decision, err = rules.Decide(w.state, w.command)

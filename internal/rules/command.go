@@ -43,6 +43,9 @@ type Command struct {
 	Supersedes []intent.Path // active rollouts that Ops replace
 	Lease      *intent.Lease // in a transaction: the lease that it depends on
 
+	// HealthProblems returns the hashes of a cluster's current problems, for a rollout that reaches the cluster. It may be nil.
+	HealthProblems func(cluster intent.Path) []uint32
+
 	Control         *RolloutControl
 	Quarantine      *QuarantineChange
 	Backup          *state.State

@@ -46,6 +46,7 @@ func Decide(st *state.State, c Command) (*Decision, error) {
 	}
 
 	tx, d := begin(st, c.At), &Decision{}
+	tx.healthProblems = c.HealthProblems
 	switch {
 	case c.Kind == Acknowledge:
 		return decideAcknowledgments(st, c)
@@ -127,6 +128,7 @@ type txn struct {
 	at       time.Time
 
 	rolloutAuthor  string                      // of the rollout whose change the command stores
+	healthProblems func(intent.Path) []uint32  // of the command
 	knownMatchKeys map[*intent.Object][]string // by routing rule, because each is compared with all others
 
 	wantedVIPs    map[intent.Path]intent.VIP // of new intents, which had them in an export or a backup

@@ -235,13 +235,22 @@ func (tx *txn) completeRollout(r *intent.RolloutSpec) error {
 // moveRollout stores a rollout as it is after an event.
 func (tx *txn) moveRollout(p intent.Path, r intent.RolloutSpec, e waves.Event) error {
 	e.Revision, e.At = uint64(tx.revision), tx.at
+	reached := r.Progress.Reached
 	var err error
 	if r.Progress, err = r.Progress.After(e, &r.Strategy); err != nil {
 		return intent.Errorf(intent.Conflict, "rollout %s can't do this: %s", p.Name(), err)
 	}
+	if r.Progress.Reached > reached && tx.healthProblems != nil {
+		known := slices.Clone(r.KnownProblems)
+		for _, name := range r.Progress.CurrentStep().Clusters {
+			known = append(known, tx.healthProblems(intent.ParseClusterName(name))...)
+		}
+		slices.Sort(known)
+		r.KnownProblems = known[:min(len(known), intent.MaxKnownProblems)]
+	}
 	if r.Progress.Phase.IsFinal() {
 		r.Ops, r.ReservedVIPs, r.KnownFailures = slices.Clone(r.Ops), nil, nil
-		r.Groups, r.Required, r.Resolved = nil, nil, nil
+		r.Groups, r.Required, r.Resolved, r.KnownProblems = nil, nil, nil, nil
 		for i := range r.Ops {
 			r.Ops[i].Object, r.Ops[i].State = nil, nil
 		}

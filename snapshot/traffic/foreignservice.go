@@ -79,8 +79,8 @@ func redactOutcome(o response.Outcome) response.Outcome {
 // unredactedCauses have messages about the calling app or about a cluster.
 var unredactedCauses = []response.Cause{
 	response.CauseClientNotPlaced, response.CauseNoGateway, response.CauseNoDNSCapture, response.CauseGatewayDown,
-	response.CauseDifferentRoots, response.CauseTrustDomain, response.CauseMisconfigured,
-	response.CauseNoSidecar, response.CauseServiceAccount, // QueryContext.Examine hides these for the service's pods
+	response.CauseDifferentRoots, response.CauseTrustDomain, response.CauseMisconfigured, response.CauseCAExpired,
+	response.CauseNoSidecar, response.CauseServiceAccount, response.CauseProxyOutOfSync, // QueryContext.Examine hides these for the service's pods
 }
 
 var redactedMessages = map[response.Cause]string{

@@ -122,7 +122,7 @@ func TestDeletionOnOfflineEdge(t *testing.T) {
 	wait.Until(t, "the edge to confirm its whole configuration", func() error {
 		var status response.ClusterStatus
 		if node.Get(t, "/v2/status/clusters/edge/shop-2", &status); status.Pending != nil || status.Lag.Types > 0 {
-			return fmt.Errorf("it is %s", status.State)
+			return fmt.Errorf("it is %s", status.Sync.State)
 		}
 		return nil
 	})

@@ -10,14 +10,13 @@ import (
 // Strategy has the waves in which clusters get a change, and the conditions for the next wave.
 // Durations are written as in Go, such as 90s.
 type Strategy struct {
-	Description string      `json:"description,omitempty"`
-	Waves       []Wave      `json:"waves" max:"32"`        // the clusters that none of them chooses form a last wave
-	Soak        string      `json:"soak,omitempty"`        // how long a wave is watched after it has confirmed
-	Require     Requirement `json:"require,omitempty"`     // default Accepted
-	Timeout     string      `json:"timeout,omitempty"`     // for a connected cluster to confirm; default 10m
-	MaxFailures int         `json:"maxFailures,omitempty"` // clusters that may fail without a rollback
-	Absent      Absence     `json:"absent"`
-	Metric      *Metric     `json:"metric,omitempty"`
+	Description string  `json:"description,omitempty"`
+	Waves       []Wave  `json:"waves" max:"32"`        // the clusters that none of them chooses form a last wave
+	Soak        string  `json:"soak,omitempty"`        // how long a wave is watched after it has confirmed
+	Timeout     string  `json:"timeout,omitempty"`     // for a connected cluster to confirm; default 10m
+	MaxFailures int     `json:"maxFailures,omitempty"` // clusters that may fail without a rollback
+	Absent      Absence `json:"absent"`
+	Metric      *Metric `json:"metric,omitempty"`
 }
 
 // Wave chooses clusters among those that the change affects and no earlier wave has.
@@ -26,16 +25,6 @@ type Wave struct {
 	MatchLabels map[string]string `json:"matchLabels,omitempty"`
 	Percent     int               `json:"percent,omitempty"` // of the affected clusters that have the change after this wave
 }
-
-// Requirement is the report by which a cluster confirms a change.
-type Requirement string
-
-// The requirements. Each includes those before it.
-const (
-	Acknowledged  Requirement = "acknowledged"    // istiod has received the objects, and the installer has applied them
-	Accepted      Requirement = "accepted"        // istiod uses the objects, if an agent can tell
-	ProxiesInSync Requirement = "proxies-in-sync" // an agent reports that all proxies have them
-)
 
 // Absence says how a wave treats clusters that are not connected.
 type Absence struct {
@@ -64,7 +53,7 @@ type Metric struct {
 
 // Normalize fills in the defaults.
 func (s *Strategy) Normalize() {
-	s.Require, s.Timeout = cmp.Or(s.Require, Accepted), cmp.Or(s.Timeout, "10m")
+	s.Timeout = cmp.Or(s.Timeout, "10m")
 	// A stock istiod takes up to 100 seconds to reconnect.
 	s.Absent.Policy, s.Absent.After = cmp.Or(s.Absent.Policy, Wait), cmp.Or(s.Absent.After, "2m")
 }
@@ -82,7 +71,6 @@ func (s *Strategy) Validate(v *field.Violations) {
 	}
 	v.In("soak").Check(field.CheckDuration(s.Soak))
 	v.In("timeout").Check(field.CheckDuration(s.Timeout))
-	v.In("require").OneOf(string(s.Require), string(Acknowledged), string(Accepted), string(ProxiesInSync))
 	if s.MaxFailures < 0 {
 		v.In("maxFailures").Add("must not be negative")
 	}

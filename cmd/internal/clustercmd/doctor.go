@@ -3,6 +3,7 @@ package clustercmd
 import (
 	"fmt"
 	"io"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -36,13 +37,13 @@ func newDoctor(conn *cli.Connection) *cobra.Command {
 			if err := cli.PrintValue(cmd.OutOrStdout(), f, d, func(w io.Writer) { writeDiagnosis(w, &d) }); err != nil {
 				return err
 			}
-			switch d.Level {
-			case response.LevelOK, response.LevelWarning:
+			switch {
+			case d.Sync.State == response.StateInSync && d.Health.State == response.StateHealthy:
 				return nil
-			case response.LevelError:
+			case d.Health.State == response.StateDegraded, d.Sync.State == response.StateRejected, d.Sync.State == response.StateIncomplete:
 				return &cli.FindingsError{Message: "cluster " + d.Cluster + " has errors"}
 			}
-			return fmt.Errorf("some facts of cluster %s are unknown", d.Cluster)
+			return fmt.Errorf("cluster %s is not known to be in sync and healthy", d.Cluster)
 		},
 	}
 	cli.AddOutputFlag(cmd, &f, "The output format.")
@@ -50,9 +51,8 @@ func newDoctor(conn *cli.Connection) *cobra.Command {
 }
 
 func writeDiagnosis(w io.Writer, d *response.Diagnosis) {
-	if d.Level == response.LevelOK {
-		fmt.Fprintln(w, "Nothing was found.")
-	}
+	fmt.Fprintln(w, strings.TrimSuffix("Sync:   "+string(d.Sync.State)+": "+d.Sync.Message, ": "))
+	fmt.Fprintln(w, "Health:", d.Health.State)
 	writeClusterFindings(w, d.Findings)
 	if d.Hidden > 0 {
 		fmt.Fprintf(w, "Findings about intents that you may not read: %d.\n", d.Hidden)

@@ -93,7 +93,7 @@ func writeFleetStatus(w io.Writer, s *response.FleetStatus) {
 		if listed.Lag.Types > 0 {
 			since = listed.Lag.OldestRevision
 		}
-		cli.WriteRow(w, listed.Cluster, listed.State, since, listed.Message)
+		cli.WriteRow(w, listed.Cluster, listed.Sync.State, since, listed.Sync.Message)
 	}
 	more := c.NeedsAttention - len(s.NeedsAttention)
 	for _, group := range s.ClusterGroups {
@@ -212,7 +212,7 @@ func writePending(w io.Writer, p *response.PendingChanges) {
 
 func writeClusterStatus(w io.Writer, s *response.ClusterStatus) {
 	cli.WriteRow(w, "CLUSTER", "CONNECTIVITY", "SINCE", "DELIVERY", "REVISION", "STATE", "MESSAGE")
-	cli.WriteRow(w, s.Cluster, s.Connectivity, cli.FormatTime(s.Since), s.Delivery, s.Revision, s.State, s.Message)
+	cli.WriteRow(w, s.Cluster, s.Connectivity, cli.FormatTime(s.Since), s.Delivery, s.Revision, s.Sync.State, s.Sync.Message)
 	if len(s.Connections) > 0 {
 		fmt.Fprintln(w)
 		cli.WriteRow(w, "CONNECTION", "ISTIOD", "MEMBER", "SINCE")
@@ -282,7 +282,7 @@ func writeDeliveries(w io.Writer, s *response.IntentStatus) {
 	var all []response.IntentProblem
 	isListed := map[response.IntentProblem]bool{}
 	for _, c := range s.Clusters {
-		cli.WriteRow(w, c.Cluster, c.State, len(c.Objects)+len(c.StillInForce), c.Message)
+		cli.WriteRow(w, c.Cluster, c.Sync.State, len(c.Objects)+len(c.StillInForce), c.Sync.Message)
 		for _, problem := range c.Problems {
 			if !isListed[problem] {
 				all, isListed[problem] = append(all, problem), true

@@ -150,7 +150,7 @@ func writeRollout(w io.Writer, r *response.Rollout) {
 			gets = "new"
 		}
 		for _, name := range step.Clusters {
-			cli.WriteRow(w, step.Wave, i+1, name, gets, r.Clusters[name].State, r.Clusters[name].Message)
+			cli.WriteRow(w, step.Wave, i+1, name, gets, r.Clusters[name].Sync.State, r.Clusters[name].Sync.Message)
 		}
 	}
 	cli.PrintGroupHint(w, r.ClusterGroups)

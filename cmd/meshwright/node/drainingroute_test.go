@@ -108,8 +108,8 @@ func TestRoutesStayForOfflineCaller(t *testing.T) {
 		wait.Until(t, "the configuration of cluster "+cluster, func() error {
 			var status response.ClusterStatus
 			mustGet(t, n, "/v2/status/clusters/edge/"+cluster, &status)
-			if diff := cmp.Diff(want, istiods[cluster].describe()); diff != "" || status.State != response.StateInSync {
-				return errors.New(string(status.State) + diff)
+			if diff := cmp.Diff(want, istiods[cluster].describe()); diff != "" || status.Sync.State != response.StateInSync {
+				return errors.New(string(status.Sync.State) + diff)
 			}
 			return nil
 		})

@@ -180,12 +180,12 @@ func TestGeneratorNotAnswered(t *testing.T) {
 		return nil, errors.New("it is broken")
 	})
 	g.register(t, n, generatorURL, 1, `,"timeout":"1m"`)
-	const pending = `"clusters":[{"cluster":"edge/a","state":"Pending","message":"the generator has not answered yet","objects":[],"problems":[]}]`
+	const pending = `"clusters":[{"cluster":"edge/a","sync":{"state":"Pending","message":"the generator has not answered yet"},"health":{"state":"Unknown","reason":"Facts","message":"no agent reports on the cluster"},"objects":[],"problems":[]}]`
 	if got := mustCall(t, n, 200, "GET", statusURL(generatorURL), ""); !strings.Contains(got, pending) {
 		t.Errorf("the status before the first answer is %s", got)
 	}
 	close(fail)
-	waitForStatus(t, n, "/v2/status", `"needsAttention":[{"cluster":"edge/a","state":"Incomplete","message":"it has 1 generation problem"`)
+	waitForStatus(t, n, "/v2/status", `"needsAttention":[{"cluster":"edge/a","sync":{"state":"Incomplete","message":"it has 1 generation problem"},"health":{"state":"Unknown","reason":"Facts","message":"no agent reports on the cluster"}`)
 	empty := entries()
 	g.answer.Store(&empty)
 	waitForStatus(t, n, statusURL(generatorURL), `"clusters":[]`)

@@ -169,8 +169,8 @@ func (s *Server) describeDelivery(ctx context.Context, app *appContext, mayMigra
 			}
 			failures = append(failures, fmt.Sprintf("cluster %s, %s: %s", c.Cluster, document.Name(p.Intent), p.Message))
 		}
-		if c.State == response.StateRejected {
-			failures = append(failures, fmt.Sprintf("cluster %s: %s", c.Cluster, c.Message))
+		if c.Sync.State == response.StateRejected {
+			failures = append(failures, fmt.Sprintf("cluster %s: %s", c.Cluster, c.Sync.Message))
 		}
 	}
 	if len(failures) > 0 {
@@ -180,7 +180,7 @@ func (s *Server) describeDelivery(ctx context.Context, app *appContext, mayMigra
 	if report.Message != "" {
 		text += "; " + report.Message
 	}
-	return text + list(report.Clusters, func(c response.IntentDelivery) string { return "cluster " + c.Cluster + ": " + string(c.State) }), nil
+	return text + list(report.Clusters, func(c response.IntentDelivery) string { return "cluster " + c.Cluster + ": " + string(c.Sync.State) }), nil
 }
 
 // awaitsMigration reports whether a part of a service is left out in favor of the other group of a migration.

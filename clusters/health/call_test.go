@@ -1,4 +1,4 @@
-package doctor_test
+package health_test
 
 import (
 	"encoding/json"
@@ -8,7 +8,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/clusters/doctor"
+	"github.com/meshwright/meshwright/clusters/health"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/traffic"
@@ -19,9 +19,14 @@ func readAllOn(intent.Path, ...intent.Path) bool { return true }
 // explainCall explains the call of the client in a store of newStore, whose clusters are all in sync.
 func explainCall(t *testing.T, st *state.State, canSeeFacts func(intent.Path, ...intent.Path) bool) *response.Explanation {
 	t.Helper()
-	examiner := &doctor.CallExaminer{
+	return explainMethod(t, st, "GET", canSeeFacts)
+}
+
+func explainMethod(t *testing.T, st *state.State, method string, canSeeFacts func(intent.Path, ...intent.Path) bool) *response.Explanation {
+	t.Helper()
+	examiner := &health.CallExaminer{
 		State: st, CanSee: canSeeFacts,
-		HasCurrentFacts: func(cluster intent.Path) bool { return st.AgentStatus(cluster).At.Equal(fleettest.Epoch) },
+		Report: func(cluster intent.Path) *health.Report { return reportOf(st, cluster) },
 	}
 	e, err := traffic.Explain(t.Context(), traffic.QueryContext{
 		State: st, CanSee: readAllOn, Examine: examiner.Examine,
@@ -32,7 +37,7 @@ func explainCall(t *testing.T, st *state.State, canSeeFacts func(intent.Path, ..
 			}
 			return revisions
 		},
-	}, traffic.Question{Client: "p/ca/v1/g0/client", Service: fleettest.ServicePath(0, 0), Method: "GET", Path: "/"})
+	}, traffic.Question{Client: "p/ca/v1/g0/client", Service: fleettest.ServicePath(0, 0), Method: method, Path: "/"})
 	if err != nil {
 		t.Fatal(err)
 	}

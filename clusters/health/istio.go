@@ -1,4 +1,4 @@
-package doctor
+package health
 
 import (
 	"cmp"
@@ -35,34 +35,34 @@ func (n *needs) hasAmbientPods() bool {
 func (e *checks) checkMesh(m intent.MeshFacts) {
 	stated, isStated := e.istio().MinorRelease()
 	if running, isKnown := (&intent.IstioInstall{Version: m.Release}).MinorRelease(); isStated && isKnown && running < stated {
-		e.add(response.LevelWarning, checkRelease, e.cluster, "Correct istio.version in the record, or upgrade Istio.",
+		e.add(response.LevelWarning, checkRelease, nil, "Correct istio.version in the record, or upgrade Istio.",
 			"istiod is release %s, and the record says %s, so istiod may get fields that it ignores.", m.Release, e.istio().Version)
 	}
 	if !m.HasXDSSource && e.record.Delivery != intent.DeliverBundle {
-		e.add(response.LevelError, checkConfigSource, e.cluster, upgradeIstiod, "Meshwright is not among istiod's configSources, so istiod lacks the configuration when it starts.")
+		e.add(response.LevelError, checkConfigSource, nil, upgradeIstiod, "Meshwright is not among istiod's configSources, so istiod lacks the configuration when it starts.")
 	}
 	if !m.DNSCapture && e.hasSidecars() {
-		e.add(response.LevelError, checkDNSCapture, e.cluster, upgradeIstiod+" Then restart the pods.",
+		e.add(response.LevelError, checkDNSCapture, nil, upgradeIstiod+" Then restart the pods.",
 			"DNS capture is off, so global names and the names of services in other clusters don't resolve.")
 	}
 	if rate, err := time.ParseDuration(m.DNSRefreshRate); err == nil && rate > maxDNSRefreshRate {
-		e.add(response.LevelWarning, checkDNSRefreshRate, e.cluster, upgradeIstiod, "dnsRefreshRate is %s, so other clusters reach a new Service only after that time.", m.DNSRefreshRate)
+		e.add(response.LevelWarning, checkDNSRefreshRate, nil, upgradeIstiod, "dnsRefreshRate is %s, so other clusters reach a new Service only after that time.", m.DNSRefreshRate)
 	}
 	if want, got := normalization(cmp.Or(e.istio().PathNormalization, intent.DecodeAndMergeSlashes)), normalization(m.PathNormalization); got != want && e.hasAmbientPods() {
-		e.add(errorIf(want == intent.DecodeAndMergeSlashes), checkPathNormalization, e.cluster, upgradeIstiodOrRecord,
+		e.add(errorIf(want == intent.DecodeAndMergeSlashes), checkPathNormalization, nil, upgradeIstiodOrRecord,
 			"Path normalization is %s, and the policies of ambient pods are written for %s, so a call may get around the paths of an access point.", got, want)
 	}
 	if want := plan.RootNamespace(e.record); m.RootNamespace != want {
-		e.add(response.LevelError, checkRootNamespace, e.cluster, upgradeIstiodOrRecord,
+		e.add(response.LevelError, checkRootNamespace, nil, upgradeIstiodOrRecord,
 			"Istio's root namespace is %s, and the record says %s, so policies may apply to the wrong pods.", m.RootNamespace, want)
 	}
 	if m.TrustDomain != e.record.TrustDomain {
-		e.add(response.LevelError, checkTrustDomain, e.cluster, upgradeIstiodOrRecord+" Then restart the pods.",
+		e.add(response.LevelError, checkTrustDomain, nil, upgradeIstiodOrRecord+" Then restart the pods.",
 			"The trust domain is %s, and the record says %s, so other clusters refuse the identities of this one.", m.TrustDomain, e.record.TrustDomain)
 	}
 	for _, alias := range m.TrustDomainAliases {
 		if alias != e.record.TrustDomain && e.hasCallerIn(func(domain string) bool { return domain == alias }) {
-			e.add(response.LevelWarning, checkTrustDomain, e.cluster, "Remove it from meshConfig.trustDomainAliases.",
+			e.add(response.LevelWarning, checkTrustDomain, nil, "Remove it from meshConfig.trustDomainAliases.",
 				"The trust domain %s of a calling cluster is an alias, so policies can't tell the two clusters apart.", alias)
 		}
 	}
@@ -85,26 +85,26 @@ func (e *checks) checkIstiods(k *intent.KubernetesFacts) {
 	if want := e.istio().Revision; want != "" { // otherwise the objects are for all revisions
 		istiods = slices.DeleteFunc(slices.Clone(istiods), func(i intent.IstiodFacts) bool { return i.Revision != want })
 		if len(istiods) == 0 {
-			e.add(response.LevelError, checkRevision, e.cluster, upgradeIstiodOrRecord, "No istiod has the record's revision %s, and the others ignore the objects.", want)
+			e.add(response.LevelError, checkRevision, nil, upgradeIstiodOrRecord, "No istiod has the record's revision %s, and the others ignore the objects.", want)
 		}
 	}
 	for _, i := range istiods {
 		if i.ClusterDomain != e.record.ClusterDomain {
-			e.add(response.LevelError, checkClusterDomain, e.cluster, upgradeIstiodOrRecord,
+			e.add(response.LevelError, checkClusterDomain, nil, upgradeIstiodOrRecord,
 				"istiod's cluster domain is %s, and the record says %s, so routes lead to unknown hosts.", i.ClusterDomain, e.record.ClusterDomain)
 		}
 		if len(e.record.IPFamilies) > 1 && (!i.DualStack || slices.ContainsFunc(e.facts.Meshes, func(m intent.MeshFacts) bool { return !m.DualStack })) {
-			e.add(response.LevelError, checkDualStack, e.cluster, upgradeIstiodOrRecord+" Then restart the pods.",
+			e.add(response.LevelError, checkDualStack, nil, upgradeIstiodOrRecord+" Then restart the pods.",
 				"The record has both ipFamilies, and ISTIO_DUAL_STACK is not set, so calls to the IPv6 address of a global name fail.")
 		}
 		if !i.AcceptsAnyTrustDomain && slices.ContainsFunc(e.facts.Meshes, e.refusesCallers) {
-			e.add(response.LevelError, checkOtherTrustDomains, e.cluster, upgradeIstiod,
-				"Sidecars refuse TLS from the trust domain of a cluster that calls this one, because PILOT_SKIP_VALIDATE_TRUST_DOMAIN is not set.")
+			e.add(response.LevelError, checkOtherTrustDomains, nil, upgradeIstiod,
+				"Sidecars refuse TLS from the trust domain of a cluster that calls this one, because PILOT_SKIP_VALIDATE_TRUST_DOMAIN is not set.").intents = e.callers.intents
 		}
 	}
 	if len(k.Roots) > 0 && k.Network != e.record.Network { // the agent reads both at once
 		namespace := k.Istiods[0].Namespace
-		e.add(response.LevelWarning, checkNetwork, e.cluster, "Correct the record, or set the label topology.istio.io/network of namespace "+namespace+".",
+		e.add(response.LevelWarning, checkNetwork, nil, "Correct the record, or set the label topology.istio.io/network of namespace "+namespace+".",
 			"Namespace %s is labeled with the network %q, and the record says %q, so istiod may take local pods for remote ones.", namespace, k.Network, e.record.Network)
 	}
 }
@@ -119,7 +119,7 @@ func (e *checks) refusesCallers(m intent.MeshFacts) bool {
 
 // hasCallerIn reports whether the trust domain of a calling cluster matches.
 func (e *checks) hasCallerIn(matches func(domain string) bool) bool {
-	return slices.ContainsFunc(e.callers, func(list []intent.Path) bool { return slices.ContainsFunc(e.trustDomainsOf(list), matches) })
+	return slices.ContainsFunc(e.callers.clusters, func(list []intent.Path) bool { return slices.ContainsFunc(e.trustDomainsOf(list), matches) })
 }
 
 func (e *checks) trustDomainsOf(clusters []intent.Path) []string {
@@ -145,7 +145,7 @@ func (e *checks) checkLocalities(localities []intent.Locality) {
 		}
 	}
 	if len(wrong) > 0 {
-		e.add(response.LevelWarning, checkLocality, e.cluster, "Correct the record, or set the nodes' labels topology.kubernetes.io/region and topology.kubernetes.io/zone.",
+		e.add(response.LevelWarning, checkLocality, nil, "Correct the record, or set the nodes' labels topology.kubernetes.io/region and topology.kubernetes.io/zone.",
 			"Nodes have the locality %s, and the record says %s, so callers don't prefer the nearest instance.",
 			strings.Join(wrong, " or "), describeLocality(intent.Locality{Region: e.record.Region, Zone: e.record.Zone}))
 	}

@@ -1,4 +1,4 @@
-package doctor_test
+package health_test
 
 import (
 	"encoding/json"
@@ -8,11 +8,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/google/go-cmp/cmp"
-
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/clusters/doctor"
+	"github.com/meshwright/meshwright/clusters/health"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/internal/state"
@@ -32,7 +30,7 @@ func healthyFacts(st *state.State, cluster intent.Path) *intent.ClusterFacts {
 		Roots:   []string{fleetRoot}, Network: record.Network, Localities: []intent.Locality{{Region: record.Region, Zone: record.Zone}},
 		Namespaces: []intent.NamespaceFacts{{Name: "shop", Injection: "enabled"}},
 	}
-	for _, w := range doctor.Workloads(st, cluster) {
+	for _, w := range health.Workloads(st, cluster) {
 		f := intent.WorkloadFacts{Workload: w, HasReadyPod: true, Pods: []intent.PodFacts{{ServiceAccount: "client", DataPlane: intent.Sidecar, DNSCapture: true}}}
 		switch {
 		case w.IsGateway:
@@ -66,14 +64,8 @@ func acknowledge(t testing.TB, m *fleettest.MemoryStore, acknowledgments ...inte
 
 func readAll(intent.Path) bool { return true }
 
-// faultsOf returns the checks that have an error.
-func faultsOf(findings []response.ClusterFinding) (checks []string) {
-	for _, f := range findings {
-		if f.Level == response.LevelError && !slices.Contains(checks, f.Check) {
-			checks = append(checks, f.Check)
-		}
-	}
-	return checks
+func reportOf(st *state.State, cluster intent.Path) *health.Report {
+	return health.NewEvaluator(st, fleettest.Epoch, nil).Report(cluster, true)
 }
 
 // intents are those of a service on cluster 0, with a client on cluster 1.
@@ -90,6 +82,7 @@ type facts struct {
 	mesh                     *intent.MeshFacts
 	k                        *intent.KubernetesFacts
 	gateway, service, caller *intent.WorkloadFacts
+	knownAddresses           []string
 	clockSkew                time.Duration
 	clientAge                time.Duration
 }
@@ -109,12 +102,22 @@ func newStore(t testing.TB, change func(*intents)) *fleettest.MemoryStore {
 }
 
 // TestFindings changes one fact or intent at a time, and compares the findings of both clusters with
-// a golden file. The faults of the fleet's status must agree with them. Another file has the effect on the client's call.
+// a golden file. Another file has the effect on an allowed and a forbidden call.
 func TestFindings(t *testing.T) {
 	local := func(i *intents) { i.group.Placements[1].Clusters = fleettest.ClusterRefs(0) }
 	otherDomain := func(i *intents) { i.client.TrustDomain = "b.example" }
 	nodePort := func(i *intents) { i.server.Gateways[0].Ports = &intent.GatewayPorts{TLS: 31443} }
 	noTargetPort := func(i *intents) { i.service.TargetPort = 0 }
+	isOpen := func(i *intents) { i.service.Authorization = intent.AuthorizeOpen }
+	onlyGET := fleettest.PutOp(t, fleettest.ServicePath(0, 0)+"/clients/c/access-points/get", &intent.AccessPointSpec{Action: intent.Allow, URL: []string{}, Access: []string{"GET"}})
+	proxy := func(s intent.ProxyState) []intent.ProxyProblem {
+		return []intent.ProxyProblem{{State: s, Pod: "pod-1", Message: "bad route"}}
+	}
+	policy := func(kind, action string, hasRules bool) func(*facts) {
+		return func(f *facts) {
+			f.service.ForeignPolicies = []intent.PolicyFacts{{Kind: kind, Namespace: "shop", Name: "local", Action: action, HasRules: hasRules}}
+		}
+	}
 	var out, calls strings.Builder
 	for _, c := range []struct {
 		name    string
@@ -222,7 +225,7 @@ func TestFindings(t *testing.T) {
 
 		{"no Service", nil, func(f *facts) { f.service.Service = nil }},
 		{"no Service for a local client", local, func(f *facts) { f.service.Service = nil }},
-		{"a Service that misses the pods", nil, func(f *facts) { f.service.Service.MissesPods = true }},
+		{"a Service that misses the pods", nil, func(f *facts) { f.service.Service.MissesPods, f.service.Service.HasUnselectedPods = true, true }},
 		{"a Service with other pods", nil, func(f *facts) { f.service.Service.HasOtherPods = true }},
 		{"a Service without the port", nil, func(f *facts) { f.service.Service.Ports[0].Port = 80 }},
 		{"another target port", nil, func(f *facts) { f.service.Service.Ports[0].TargetPorts = []int{8080, 9090} }},
@@ -231,6 +234,35 @@ func TestFindings(t *testing.T) {
 		{"a port without a protocol", nil, func(f *facts) { f.service.Service.Ports[0].Protocol = "" }},
 		{"a port with another protocol", nil, func(f *facts) { f.service.Service.Ports[0].Protocol = "TCP" }},
 		{"gRPC at a port for HTTP/1.1", func(i *intents) { i.service.Protocol = "GRPC" }, func(*facts) {}},
+		{"TCP at a port for HTTP", func(i *intents) { i.service.Protocol = "TCP" }, func(*facts) {}},
+		{"a port that bypasses the sidecar", nil, func(f *facts) { f.service.Service.Ports[0].BypassesProxy = true }},
+		{"a headless Service", nil, func(f *facts) { f.service.Service.IsHeadless = true }},
+		{"a Service of the same name at the client", nil, func(f *facts) { f.client.Kubernetes.Namespaces[0].OtherServices = []string{"other", "svc0"} }},
+		{"an app that is not deployed yet", nil, func(f *facts) { f.service.Pods, f.service.Service = nil, nil }},
+		{"pods that are starting", nil, func(f *facts) { f.service.HasReadyPod, f.service.IsStarting = false, true }},
+		{"labels that select no pod", nil, func(f *facts) { f.service.Pods, f.service.Service.HasOtherPods = nil, true }},
+		{"labels of another app that select the pods", nil, func(f *facts) { f.service.Service.Overlaps = []string{"tier=db"} }},
+		{"a blue-green deployment", nil, func(f *facts) { f.service.Service.HasUnselectedPods = true }},
+		{"a Service for replicas, without replicas", nil, func(f *facts) { f.service.Service.MissesPods = true }},
+		{"a proxy that is receiving a change", nil, func(f *facts) { f.service.Proxies = proxy(intent.ProxyPending) }},
+		{"an absent proxy", nil, func(f *facts) { f.service.Proxies = proxy(intent.ProxyAbsent) }},
+		{"a stale gateway", nil, func(f *facts) { f.gateway.Proxies = proxy(intent.ProxyStale) }},
+		{"a client that rejects its routes", nil, func(f *facts) { f.caller.Proxies = proxy(intent.ProxyRejecting) }},
+		{"a pod with an old root", nil, func(f *facts) { f.service.Proxies = proxy(intent.ProxyOldRoot) }},
+		{"a foreign ALLOW policy", nil, policy("AuthorizationPolicy", "ALLOW", true)},
+		{"a foreign DENY policy", nil, policy("AuthorizationPolicy", "DENY", true)},
+		{"a default-deny policy", nil, policy("AuthorizationPolicy", "ALLOW", false)},
+		{"a default-deny policy at an open service", isOpen, policy("AuthorizationPolicy", "ALLOW", false)},
+		{"a foreign PeerAuthentication", nil, policy("PeerAuthentication", "", false)},
+		{"a CA that is valid for a year", nil, func(f *facts) { f.mesh.CAExpiry = fleettest.Epoch.AddDate(1, 0, 0) }},
+		{"a CA that expires soon", nil, func(f *facts) { f.mesh.CAExpiry = fleettest.Epoch.AddDate(0, 0, 7) }},
+		{"an expired CA", nil, func(f *facts) { f.client.Meshes[0].CAExpiry = fleettest.Epoch.Add(-time.Minute) }},
+		{"a gateway that has moved", nil, func(f *facts) {
+			f.knownAddresses, f.gateway.Service.Addresses = f.gateway.Service.Addresses, []string{"192.0.2.7"}
+		}},
+		{"a gateway with a DNS name", func(i *intents) { i.server.Gateways[0].Addresses = []string{"gateway.example"} }, func(f *facts) {
+			f.gateway.Service.Addresses = []string{"192.0.2.7"}
+		}},
 	} {
 		m, server, client := newStore(t, c.intents), fleettest.ClusterPath(0), fleettest.ClusterPath(1)
 		f := &facts{server: healthyFacts(m.State(), server), client: healthyFacts(m.State(), client)}
@@ -242,18 +274,30 @@ func TestFindings(t *testing.T) {
 		c.facts(f)
 		now := fleettest.Epoch
 		own := report(server, f.server, now)
+		own[1].Facts.KnownAddresses = f.knownAddresses
 		own[0].Agent.Report.ClockSkewSeconds = int64(f.clockSkew.Seconds())
 		acknowledge(t, m, append(own, report(client, f.client, now.Add(-f.clientAge))...)...)
 		fmt.Fprintf(&out, "# %s\n", c.name)
 		fmt.Fprintf(&calls, "# %s\n%s", c.name, describeCall(explainCall(t, m.State(), readAllOn)))
-		faults := (&doctor.FaultCache{}).Faults(m.State(), now)
+		isHealthy := true
 		for _, cluster := range []intent.Path{server, client} {
-			findings := doctor.Examine(m.State(), cluster, now, readAll)
+			r := reportOf(m.State(), cluster)
+			findings, _ := r.Findings("", readAll, readAll)
 			for _, f := range findings {
 				fmt.Fprintln(&out, strings.TrimSpace(fmt.Sprintf("%s %s %s (%s): %s\n    %s", cluster.Name(), f.Level, f.Check, f.Intent.Name(), f.Message, f.Fix)))
 			}
-			if diff := cmp.Diff(faultsOf(findings), faults(cluster)); diff != "" {
-				t.Errorf("%s: the faults of %s (-findings +faults):\n%s", c.name, cluster.Name(), diff)
+			if got := r.Condition(""); got.State != response.StateHealthy {
+				fmt.Fprintf(&out, "%s is %s (%s), and the service is %s\n", cluster.Name(), got.State, got.Reason, r.Condition(fleettest.ServicePath(0, 0)).State)
+				isHealthy = false
+			}
+		}
+		if e := explainCall(t, m.State(), readAllOn); isHealthy && e.Verdict == response.VerdictUnknown {
+			t.Errorf("%s: both clusters are healthy, but the call is %s", c.name, describeCall(e))
+		}
+
+		if m.Run(rules.Command{Kind: rules.Transact, Ops: []intent.Op{onlyGET}}) == nil {
+			if e := explainMethod(t, m.State(), "DELETE", readAllOn); e.Verdict != response.VerdictRefused {
+				fmt.Fprintf(&calls, "a forbidden call is %s: %s\n", e.Verdict, e.Cause)
 			}
 		}
 	}
@@ -277,7 +321,7 @@ func FuzzFacts(f *testing.F) {
 		m := newStore(t, nil)
 		acknowledge(t, m, report(cluster, facts, fleettest.Epoch)...)
 		for i := range 2 {
-			doctor.Examine(m.State(), fleettest.ClusterPath(i), fleettest.Epoch, readAll)
+			reportOf(m.State(), fleettest.ClusterPath(i)).Findings("", readAll, readAll)
 		}
 		if encoded, err := intent.CBOREncoding.Marshal(facts); err != nil || len(encoded) > 3*intent.MaxFactsBytes || len(facts.Meshes) > intent.MaxFactValues {
 			t.Errorf("the facts have %d meshes and take %d bytes: %v", len(facts.Meshes), len(encoded), err)

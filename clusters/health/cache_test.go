@@ -1,4 +1,4 @@
-package doctor_test
+package health_test
 
 import (
 	"encoding/json"
@@ -10,7 +10,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/clusters/doctor"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/clusters/health"
 	"github.com/meshwright/meshwright/internal/fleettest"
 )
 
@@ -36,10 +37,10 @@ func newChain(t testing.TB, shops int) *fleettest.MemoryStore {
 	return m
 }
 
-// TestFaultCache checks that the cache follows the facts of a cluster, those of its peers, the
+// TestCache checks that the cache follows the facts of a cluster, those of its peers, the
 // intents and the time.
-func TestFaultCache(t *testing.T) {
-	m, cache, now := newChain(t, 3), &doctor.FaultCache{}, fleettest.Epoch
+func TestCache(t *testing.T) {
+	m, cache, now := newChain(t, 3), &health.Cache{}, fleettest.Epoch
 	changeFacts := func(i int, change func(*intent.ClusterFacts)) {
 		facts := healthyFacts(m.State(), fleettest.ClusterPath(i))
 		change(facts)
@@ -54,19 +55,20 @@ func TestFaultCache(t *testing.T) {
 		{"all is well", func() {}, "[] [] [] []"},
 		{"a shop's facts", func() { changeFacts(1, func(f *intent.ClusterFacts) { f.Meshes[0].DNSCapture = false }) }, "[] [DNSCapture] [] []"},
 		{"a shop's root", func() { changeFacts(2, func(f *intent.ClusterFacts) { f.Kubernetes.Roots[0] = otherRoot }) }, "[RootCA] [DNSCapture] [RootCA] []"},
-		{"the center's root", func() { changeFacts(0, func(f *intent.ClusterFacts) { f.Kubernetes.Roots[0] = otherRoot }) }, "[RootCA] [DNSCapture RootCA] [] [RootCA]"},
-		{"the reports get old", func() { now = now.Add(3 * time.Hour) }, "[] [DNSCapture] [] []"},
+		{"the center's root", func() { changeFacts(0, func(f *intent.ClusterFacts) { f.Kubernetes.Roots[0] = otherRoot }) }, "[RootCA] [DNSCapture,RootCA] [] [RootCA]"},
 		{"an intent", func() {
 			client := fleettest.ClientSpec()
 			client.ServiceAccount = "till"
 			m.MustApply(t, fleettest.PutOp(t, fleettest.ServicePath(0, 3)+"/clients/c", client))
-		}, "[] [DNSCapture ServiceAccount] [ServiceAccount] [ServiceAccount]"},
+		}, "[RootCA] [DNSCapture,ServiceAccount,RootCA] [ServiceAccount] [ServiceAccount,RootCA]"},
+		{"the reports get old", func() { now = now.Add(3 * time.Hour) }, "[Facts] [Facts] [Facts] [Facts]"},
+		{"only the center reports", func() { changeFacts(0, func(*intent.ClusterFacts) {}) }, "[] [Facts] [Facts] [Facts]"},
 	} {
 		step.change()
 		var got []string
-		faults := cache.Faults(m.State(), now)
+		evaluator := health.NewEvaluator(m.State(), now, cache)
 		for i := range 4 {
-			got = append(got, fmt.Sprint(faults(fleettest.ClusterPath(i))))
+			got = append(got, "["+evaluator.Report(fleettest.ClusterPath(i), true).Condition("").Reason+"]")
 		}
 		if diff := cmp.Diff(step.want, strings.Join(got, " ")); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", step.name, diff)
@@ -74,26 +76,26 @@ func TestFaultCache(t *testing.T) {
 	}
 }
 
-// BenchmarkFaults measures the share of the facts in one status of a fleet with 10,000 shops.
-func BenchmarkFaults(b *testing.B) {
+// BenchmarkReports measures the share of the facts in one status of a fleet with 10,000 shops.
+func BenchmarkReports(b *testing.B) {
 	st := newChain(b, 10_000).State()
-	pass := func(cache *doctor.FaultCache) {
-		faults := cache.Faults(st, fleettest.Epoch)
+	pass := func(cache *health.Cache) {
+		evaluator := health.NewEvaluator(st, fleettest.Epoch, cache)
 		for o := range st.List(intent.KindCluster, "") {
-			if found := faults(o.Path); len(found) > 0 {
+			if found := evaluator.Report(o.Path, true).Condition(""); found.State != response.StateHealthy {
 				b.Fatal(o.Path, found)
 			}
 		}
 	}
 	b.Run("after a write", func(b *testing.B) {
 		for b.Loop() {
-			pass(&doctor.FaultCache{})
+			pass(&health.Cache{})
 		}
 		text, _ := json.Marshal(st.Facts(fleettest.ClusterPath(1)).Facts)
 		b.ReportMetric(float64(len(text)), "B/shop")
 	})
 	b.Run("idle", func(b *testing.B) {
-		cache := &doctor.FaultCache{}
+		cache := &health.Cache{}
 		pass(cache)
 		for b.Loop() {
 			pass(cache)

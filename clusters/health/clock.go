@@ -1,9 +1,10 @@
-package doctor
+package health
 
 import (
 	"fmt"
 	"time"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 )
 
@@ -12,8 +13,7 @@ const maxClockSkew = 5 * time.Minute
 
 // compareClocks warns if the agent's clock is off. The agent's link does not depend on it, but
 // the certificates of the mesh do.
-func (e *checks) compareClocks() {
-	report := e.state.AgentStatus(e.cluster).Report
+func (e *checks) compareClocks(report *intent.AgentReport) {
 	if report == nil {
 		return
 	}
@@ -28,6 +28,6 @@ func (e *checks) compareClocks() {
 	if skew >= 48*time.Hour {
 		amount = fmt.Sprintf("%.0f days", skew.Hours()/24)
 	}
-	e.add(response.LevelWarning, checkClock, e.cluster, "Set the time on the cluster's nodes.",
+	e.add(response.LevelWarning, checkClock, nil, "Set the time on the cluster's nodes.",
 		"The agent's clock is %s %s the hub's, so proxies here and in other clusters may refuse each other's certificates.", amount, direction)
 }

@@ -1,0 +1,32 @@
+package delivery
+
+import (
+	"context"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/clusters/health"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// healthOf evaluates the facts of a cluster that has an xDS status.
+func (v *view) healthOf(cluster intent.Path, xds *response.XDSStatus) *health.Report {
+	return v.evaluator.Report(cluster, xds.Connectivity == response.Connected && xds.ViaAgent)
+}
+
+// Health returns the findings about a cluster.
+func (o *Observer) Health(ctx context.Context, st *state.State, cluster intent.Path) *health.Report {
+	v := o.newView(ctx, st, cluster)
+	return v.healthOf(cluster, new(v.xdsStatus(cluster)))
+}
+
+// NewCallExaminer returns an examiner for the calls of one request.
+func (o *Observer) NewCallExaminer(ctx context.Context, st *state.State, canSee func(intent.Path, ...intent.Path) bool) *health.CallExaminer {
+	reports := map[intent.Path]*health.Report{}
+	return &health.CallExaminer{State: st, CanSee: canSee, Report: func(cluster intent.Path) *health.Report {
+		if reports[cluster] == nil {
+			reports[cluster] = o.Health(ctx, st, cluster)
+		}
+		return reports[cluster]
+	}}
+}

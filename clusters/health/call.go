@@ -1,0 +1,282 @@
+package health
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/plan"
+	"github.com/meshwright/meshwright/snapshot/traffic"
+)
+
+// CallExaminer applies the findings about two clusters to the explanation of a call between them.
+//
+// A finding refuses the call only if all calls fail. It makes the verdict unknown if some calls may fail, if a
+// refused call may pass, or if the facts may be out of date.
+type CallExaminer struct {
+	State  *state.State
+	Report func(cluster intent.Path) *Report
+	// CanSee reports whether the reader may know the effects of some intents on a cluster.
+	CanSee func(cluster intent.Path, intents ...intent.Path) bool
+}
+
+// examinedCall is one leg of a call.
+type examinedCall struct {
+	*CallExaminer
+	traffic.Leg
+	destination    *response.Destination
+	client, server *Report // server is nil if the call reaches no cluster
+	isRemote       bool
+	effects        []effect
+	notes          []string
+}
+
+// An effect is a finding that concerns the call.
+type effect struct {
+	*finding
+	report   *Report
+	hops     []response.HopKind // that the affected proxy decides, the main one first
+	failsAll bool
+}
+
+// These are the hops that each proxy on the way decides.
+var (
+	clientHops  = []response.HopKind{response.HopRoute, response.HopName}
+	gatewayHops = []response.HopKind{response.HopGateway}
+	serverHops  = []response.HopKind{response.HopPolicy, response.HopTLS}
+)
+
+// Examine changes the hops of a destination by the findings. It returns notes about the facts that it lacks.
+func (x *CallExaminer) Examine(leg traffic.Leg, d *response.Destination) (notes []string) {
+	if x.State.Get(leg.From) == nil || leg.To != "" && x.State.Get(leg.To) == nil {
+		return nil
+	}
+	c := &examinedCall{CallExaminer: x, Leg: leg, destination: d, client: x.Report(leg.From), isRemote: leg.From != leg.To}
+	if leg.To != "" {
+		c.server = x.Report(leg.To)
+		c.selectAtServer()
+	}
+	if c.server == nil || leg.Service.ServiceSpec().HasSidecar() {
+		c.selectAtClient()
+	}
+
+	// Doubts about the configuration come first, so that they can't replace a certain failure.
+	for _, e := range c.effects {
+		c.doubtRefusals(e)
+	}
+	for _, e := range c.effects {
+		c.failHop(e)
+	}
+	if d.IsFailover || c.server == nil {
+		return nil
+	}
+	return append(c.notes, c.describeGaps()...)
+}
+
+// selectAtClient selects the findings about the calling pods and their cluster.
+func (c *examinedCall) selectAtClient() {
+	caller := intent.Workload{Namespace: c.Namespace, Selector: c.AppLabel}
+	pods := c.client.podsOf(caller)
+	var wrongIdentity *finding
+	for _, f := range c.client.findings {
+		isAboutOthers := f.workload != nil && (f.workload.Namespace != caller.Namespace || f.workload.Selector != caller.Selector)
+		if isAboutOthers || !f.affectsHealth() || f.port != 0 || c.server == nil && !f.check.mayAllow {
+			continue
+		}
+		e := effect{finding: f, report: c.client, hops: clientHops}
+		switch f.check {
+		case checkInjection: // on the service's own cluster, the Kubernetes name works without a proxy
+			e.hops = []response.HopKind{response.HopName, response.HopRoute}
+			e.failsAll = f.isTotal && c.server != nil && (c.isRemote || c.Judge("", "").Verdict == response.VerdictRefused)
+		case checkDNSCapture:
+			lacksCapture := func(p intent.PodFacts) bool { return !p.DNSCapture && p.DataPlane == intent.Sidecar }
+			if len(pods) > 0 && !slices.ContainsFunc(pods, lacksCapture) {
+				continue
+			}
+			e.failsAll = c.isRemote && all(pods, lacksCapture)
+		case checkServiceAccount:
+			wrongIdentity = cmp.Or(wrongIdentity, f)
+			continue
+		case checkTrustDomain:
+			if c.isRemote { // selectAtServer covers calls within a cluster
+				wrongIdentity = f
+			}
+			continue
+		case checkFacts, checkRevision, checkClusterDomain, checkRootNamespace, checkCAExpiry, checkProxySync, checkProxyRejection, checkProxyRoot:
+		default:
+			continue
+		}
+		c.add(e)
+	}
+	if wrongIdentity != nil {
+		c.evaluateIdentities(wrongIdentity, pods)
+	}
+}
+
+// evaluateIdentities asks the service's policies about the identities that the client's pods really have. A wrong
+// identity does no harm at a service that admits it, too.
+func (c *examinedCall) evaluateIdentities(f *finding, pods []intent.PodFacts) {
+	meshes := c.client.facts.Meshes
+	if f.check != checkTrustDomain {
+		meshes = []intent.MeshFacts{{TrustDomain: c.State.Get(c.From).ClusterSpec().TrustDomain}}
+	}
+	if len(pods) == 0 {
+		pods = []intent.PodFacts{{ServiceAccount: c.Account}}
+	}
+	var verdicts []response.Verdict
+	for _, m := range meshes {
+		for _, p := range pods {
+			verdicts = append(verdicts, c.Judge(m.TrustDomain, p.ServiceAccount).Verdict)
+		}
+	}
+
+	last := &c.destination.Hops[len(c.destination.Hops)-1]
+	isUnconfirmed := last.Cause == response.CauseNotConfirmed || last.Cause == response.CauseUnknownRevision
+	if isUnconfirmed || all(verdicts, func(v response.Verdict) bool { return v == last.Verdict }) {
+		return
+	}
+	isRefused := all(verdicts, func(v response.Verdict) bool { return v == response.VerdictRefused })
+	last.Outcome = c.outcomeOf(effect{finding: f, report: c.client, failsAll: isRefused})
+}
+
+// selectAtServer selects the findings about the service, its cluster, and the gateway that the call passes.
+func (c *examinedCall) selectAtServer() {
+	isInMesh := c.Service.ServiceSpec().HasSidecar()
+	for _, f := range c.server.findings {
+		e := effect{finding: f, report: c.server, hops: serverHops, failsAll: f.isTotal}
+		var applies bool
+		switch w := f.workload; {
+		case f.isAboutApp():
+			applies = w.Service != "" && w.intents[0][0] == c.Service.Path && (f.port == 0 || f.port == c.Port)
+		case w != nil:
+			applies, e.hops, e.failsAll = isInMesh && c.passes(w.gateway), gatewayHops, f.check == checkGateway
+		default:
+			applies = isInMesh && !slices.Contains([]*check{checkDNSCapture, checkGateway, checkRootCA}, f.check)
+		}
+
+		switch f.check {
+		case checkOtherTrustDomains:
+			e.failsAll = c.hasSidecars()
+			applies = applies && c.State.Get(c.From).ClusterSpec().TrustDomain != c.State.Get(c.To).ClusterSpec().TrustDomain
+		case checkInjection:
+			e.hops, e.failsAll = []response.HopKind{response.HopTLS, response.HopPolicy}, f.isTotal && c.isRemote
+		case checkServiceAccount:
+			applies = applies && c.isRemote
+		case checkService:
+			e.failsAll = applies && f.isTotal && c.needsService()
+		}
+		if applies {
+			// The call may as well go to another cluster with an equal configuration.
+			e.failsAll = e.failsAll && c.destination.Alike == 0
+			c.add(e)
+		}
+	}
+
+	// A report names only the first peer with another root.
+	own, isKnown := trustOf(c.server.facts)
+	peer, isPeerKnown := trustOf(c.client.facts)
+	if isInMesh && isKnown && isPeerKnown && !own.allowsMutualTLS(peer) {
+		c.add(effect{finding: differentRoots(own, c.From), report: c.server, hops: serverHops, failsAll: c.client.isCurrent && c.destination.Alike == 0})
+	}
+}
+
+func (c *examinedCall) hasSidecars() bool {
+	return c.State.DataPlane(c.Group, c.App, c.State.Get(c.From)) == intent.Sidecar
+}
+
+// passes reports whether the call goes through a gateway. Callers dial the first one that has an address.
+func (c *examinedCall) passes(g *intent.Gateway) bool {
+	for _, first := range c.State.Get(c.To).ClusterSpec().GatewaysOf(intent.EastWest) {
+		if len(first.Addresses) > 0 {
+			return c.isRemote && c.hasSidecars() && first.Name == g.Name && first.Namespace == g.Namespace
+		}
+	}
+	return false
+}
+
+// needsService reports whether the call fails without the Kubernetes Service. Calls to headless
+// services, ambient pods and versions may bypass it. See docs/design/routing.md.
+func (c *examinedCall) needsService() bool {
+	services := c.State.IntentsOfService(c.Service)
+	if len(services) == 0 { // only a rollout has the service
+		return false
+	}
+	isLocalHeadless := !c.isRemote && intent.MergeServiceSpecs(services).Headless
+	isAmbient := plan.ServedPlane(c.State, c.Service, c.State.Get(c.To)).HasZtunnel()
+	return !isLocalHeadless && !isAmbient && len(plan.RoutingRules(c.State, services)) == 0
+}
+
+// add keeps an effect. A warning or a missing fact only becomes a note, because working calls have them too.
+func (c *examinedCall) add(e effect) {
+	switch {
+	case e.check.cause != "" && e.level != response.LevelWarning:
+		c.effects = append(c.effects, e)
+	case e.report.facts == nil: // see describeGaps
+	case (e.check.cause != "" || e.check == checkFacts) && c.isVisible(e):
+		c.notes = append(c.notes, e.report.cluster.ClusterName()+": "+e.message)
+	}
+}
+
+// doubtRefusals makes the hops unknown whose refusal the affected proxy may not enforce.
+func (c *examinedCall) doubtRefusals(e effect) {
+	e.failsAll = false
+	for i, hop := range c.destination.Hops {
+		if e.check.mayAllow && hop.Verdict == response.VerdictRefused && slices.Contains(e.hops, hop.Kind) {
+			c.destination.Hops[i].Outcome = c.outcomeOf(e)
+		}
+	}
+}
+
+// failHop puts a finding in the place of a hop. It keeps a hop that refuses the call already, or
+// whose doubt is at least as strong.
+func (c *examinedCall) failHop(e effect) {
+	kind := cmp.Or(e.check.hop, e.hops[0])
+	i := slices.IndexFunc(c.destination.Hops, func(h response.Hop) bool { return h.Kind == kind })
+	if i < 0 || e.onlyAllows {
+		return
+	}
+	hop, o := &c.destination.Hops[i], c.outcomeOf(e)
+	isDecisive := hop.Verdict == response.VerdictUnknown && o.Verdict == response.VerdictRefused && hop.Cause != response.CauseNotEvaluated
+	if hop.Verdict == response.VerdictAllowed || isDecisive {
+		hop.Cluster, hop.Outcome = e.report.cluster.ClusterName(), o
+	}
+}
+
+func (c *examinedCall) isVisible(e effect) bool {
+	canSee := func(p intent.Path) bool { return c.CanSee(e.report.cluster, p) }
+	subject := e.visibleSubject(e.report.cluster, canSee)
+	return subject != "" && canSee(subject)
+}
+
+func (c *examinedCall) outcomeOf(e effect) response.Outcome {
+	name := e.report.cluster.ClusterName()
+	o := response.Outcome{Verdict: response.VerdictUnknown, Cause: e.check.cause, Fix: e.fix, Message: name + " reports: " + strings.TrimSuffix(e.message, ".")}
+	if !c.isVisible(e) {
+		o.Message, o.Fix = name+" reports that "+e.check.summary, "Ask an admin to run `meshwright doctor "+name+"`."
+	}
+	if e.failsAll && e.report.isCurrent {
+		o.Verdict = response.VerdictRefused
+	}
+	return o
+}
+
+// describeGaps names the clusters whose facts were not checked.
+func (c *examinedCall) describeGaps() (notes []string) {
+	var silent []string
+	for _, r := range []*Report{c.client, c.server} {
+		if r.facts == nil {
+			silent = append(silent, r.cluster.ClusterName())
+		}
+	}
+	if len(silent) > 0 {
+		notes = append(notes, "No agent reports the facts of "+strings.Join(slices.Compact(silent), " and ")+", so pods and certificates there were not checked.")
+	}
+	if c.destination.Alike > 0 && c.server.facts != nil {
+		notes = append(notes, fmt.Sprintf("The facts of the %d clusters like %s were not checked.", c.destination.Alike, c.To.ClusterName()))
+	}
+	return notes
+}

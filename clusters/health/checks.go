@@ -1,0 +1,143 @@
+package health
+
+import (
+	"fmt"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// A check describes one kind of finding, and its effect on calls.
+type check struct {
+	name    string
+	summary string // for a condition; checks that only warn have none
+
+	cause    response.Cause   // in the explanation of a call; "" if it does not affect calls
+	hop      response.HopKind // at which calls fail; "" for the hop that the affected proxy decides
+	mayAllow bool             // calls may pass although the configuration refuses them
+}
+
+// docs/tasks/troubleshooting.md explains each check.
+var (
+	checkFacts             = &check{name: "Facts", summary: "some facts about the cluster are missing"}
+	checkRelease           = &check{name: "Release"}
+	checkDNSRefreshRate    = &check{name: "DNSRefreshRate"}
+	checkNetwork           = &check{name: "Network"}
+	checkLocality          = &check{name: "Locality"}
+	checkClock             = &check{name: "Clock"}
+	checkLocalService      = &check{name: "LocalService"}
+	checkConfigSource      = &check{name: "ConfigSource", summary: "Meshwright is not a configuration source of istiod"}
+	checkDualStack         = &check{name: "DualStack", summary: "dual-stack support is off"}
+	checkPathNormalization = &check{name: "PathNormalization", summary: "paths are not normalized as the policies require"}
+	checkRevision          = &check{name: "Revision", summary: "istiod has a different revision", cause: response.CauseMisconfigured, mayAllow: true}
+	checkRootNamespace     = &check{name: "RootNamespace", summary: "istiod has a different root namespace", cause: response.CauseMisconfigured, mayAllow: true}
+	checkClusterDomain     = &check{name: "ClusterDomain", summary: "istiod has a different cluster domain", cause: response.CauseMisconfigured}
+	checkDNSCapture        = &check{name: "DNSCapture", summary: "DNS capture is off", hop: response.HopName, cause: response.CauseNoDNSCapture}
+	checkTrustDomain       = &check{name: "TrustDomain", summary: "istiod has a different trust domain", hop: response.HopTLS, cause: response.CauseTrustDomain}
+	checkOtherTrustDomains = &check{name: "OtherTrustDomains", summary: "sidecars refuse the trust domain of a calling cluster", hop: response.HopTLS, cause: response.CauseTrustDomain}
+	checkRootCA            = &check{name: "RootCA", summary: "clusters that call each other have different root CAs", hop: response.HopTLS, cause: response.CauseDifferentRoots}
+	checkCAExpiry          = &check{name: "CAExpiry", summary: "the mesh CA has expired", hop: response.HopTLS, cause: response.CauseCAExpired}
+	checkGateway           = &check{name: "Gateway", summary: "a gateway is not available", hop: response.HopGateway, cause: response.CauseGatewayDown}
+	checkGatewayAddress    = &check{name: "GatewayAddress", summary: "a gateway does not have the address in the cluster's record", hop: response.HopGateway, cause: response.CauseGatewayDown}
+	checkProxySync         = &check{name: "ProxySync", summary: "a proxy has not received the configuration from istiod", cause: response.CauseProxyOutOfSync, mayAllow: true}
+	checkProxyRejection    = &check{name: "ProxyRejection", summary: "a proxy rejects its configuration", cause: response.CauseProxyOutOfSync, mayAllow: true}
+	checkProxyRoot         = &check{name: "ProxyRoot", summary: "pods have certificates from different root CAs", hop: response.HopTLS, cause: response.CauseDifferentRoots}
+	checkForeignPolicy     = &check{name: "ForeignPolicy", summary: "a security policy from another source applies", cause: response.CauseForeignPolicy, mayAllow: true}
+	checkInjection         = &check{name: "Injection", summary: "traffic bypasses the proxy", cause: response.CauseNoSidecar, mayAllow: true}
+	checkLabels            = &check{name: "Labels", summary: "an app's labels don't match the pods of its Service", cause: response.CauseWrongLabels, mayAllow: true}
+	checkPods              = &check{name: "Pods", summary: "a service has no ready pod", hop: response.HopRoute, cause: response.CauseNoReadyPod}
+	checkServiceAccount    = &check{name: "ServiceAccount", summary: "pods run under a different service account", hop: response.HopTLS, cause: response.CauseServiceAccount}
+	checkService           = &check{name: "Service", summary: "a Kubernetes Service is missing or differs from its intent", hop: response.HopRoute, cause: response.CauseNoKubernetesService}
+	checkTargetPort        = &check{name: "TargetPort", summary: "a Service has a different target port", hop: response.HopRoute, cause: response.CauseWrongPort, mayAllow: true}
+	checkPortName          = &check{name: "PortName", summary: "a port has a different protocol", hop: response.HopRoute, cause: response.CauseWrongPort}
+)
+
+// intentCache holds results that depend on the intents alone. It is for one revision.
+type intentCache struct {
+	apps         appCache
+	trustDomains map[listKey][]string
+}
+
+func newIntentCache() *intentCache {
+	return &intentCache{apps: appCache{}, trustDomains: map[listKey][]string{}}
+}
+
+// checks collects the findings about one cluster.
+type checks struct {
+	*needs
+	facts    *intent.ClusterFacts
+	findings []*finding
+
+	// These are set only while examine runs.
+	state     *state.State
+	cache     *intentCache
+	workloads map[intent.Workload]*intent.WorkloadFacts
+}
+
+// examine runs the checks that need the facts of no other cluster.
+func (c *intentCache) examine(st *state.State, cluster intent.Path, facts *intent.ClusterFacts) *checks {
+	e := &checks{needs: c.apps.needsOf(st, cluster), state: st, cache: c, facts: facts}
+	defer func() { e.state, e.cache, e.workloads = nil, nil, nil }() // a Cache must not keep them alive
+	for _, text := range e.facts.Errors {
+		e.add(response.LevelUnknown, checkFacts, nil, "", "Some facts are unknown, because %s.", text)
+	}
+	k := e.facts.Kubernetes
+	if len(e.facts.Errors) == 0 && (len(e.facts.Meshes) == 0 || k == nil || len(k.Istiods) == 0 || len(k.Roots) == 0) {
+		e.add(response.LevelUnknown, checkFacts, nil, "Upgrade the agent.", "Some facts are unknown, and the agent does not say why.")
+	}
+	for _, m := range e.facts.Meshes {
+		e.checkMesh(m)
+	}
+	if k == nil {
+		return e
+	}
+	e.checkIstiods(k)
+	e.checkLocalities(k.Localities)
+
+	e.workloads = make(map[intent.Workload]*intent.WorkloadFacts, len(k.Workloads))
+	for i, w := range k.Workloads {
+		e.workloads[w.Workload] = &k.Workloads[i]
+	}
+	e.checkGateways()
+	for _, a := range e.apps {
+		for _, w := range a.workloads {
+			e.checkWorkload(w, a.dataPlane)
+		}
+	}
+	e.checkLocalServices()
+	return e
+}
+
+// factsOf returns the facts of a workload. If there are none, it adds a finding and returns nil.
+func (e *checks) factsOf(w *workload) *intent.WorkloadFacts {
+	if f := e.workloads[w.Workload]; f != nil {
+		return f
+	}
+	// It is worth waiting for the pods that enforce policies, unless the agent can't report them.
+	level := response.LevelUnknown
+	if w.Service != "" && len(e.facts.Errors) == 0 && len(e.workloads) < intent.MaxFactWorkloads {
+		level = response.LevelProgressing
+	}
+	e.add(level, checkFacts, w, fmt.Sprintf("Ask again in a minute. An agent reports at most %d workloads.", intent.MaxFactWorkloads),
+		"The agent has not reported on some services, clients or gateways yet.")
+	return nil
+}
+
+// add adds a finding about a workload, or about the whole cluster if w is nil.
+func (e *checks) add(level response.Level, c *check, w *workload, fix, format string, args ...any) *finding {
+	f := &finding{level: level, check: c, message: fmt.Sprintf(format, args...), fix: fix, workload: w}
+	if w != nil {
+		f.intents = w.intents
+	}
+	e.findings = append(e.findings, f)
+	return f
+}
+
+// errorIf returns the level of a finding that breaks calls only under a condition.
+func errorIf(breaksCalls bool) response.Level {
+	if breaksCalls {
+		return response.LevelError
+	}
+	return response.LevelWarning
+}

@@ -1,0 +1,76 @@
+package health
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/clusters"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// An Evaluator checks the clusters of one State at one time. Only one goroutine may use it.
+type Evaluator struct {
+	state  *state.State
+	now    time.Time
+	cache  *Cache
+	trusts map[listKey][]trustGroup
+}
+
+// NewEvaluator returns an Evaluator. The cache must be nil if the State is not a committed one.
+func NewEvaluator(st *state.State, now time.Time, cache *Cache) *Evaluator {
+	return &Evaluator{state: st, now: now, cache: cmp.Or(cache, &Cache{}), trusts: map[listKey][]trustGroup{}}
+}
+
+var noFacts = []*finding{{
+	level: response.LevelUnknown, check: checkFacts,
+	message: "No agent has reported the cluster's facts.", fix: "Run an agent in the cluster, with access to istiod and the API server.",
+}}
+
+// Report runs all checks on a cluster.
+func (v *Evaluator) Report(cluster intent.Path, isAgentConnected bool) *Report {
+	r := &Report{cluster: cluster, facts: v.state.Facts(cluster).Facts, findings: noFacts}
+	if r.facts == nil {
+		return r
+	}
+
+	// The remaining checks depend on the time or on other clusters.
+	e := *v.cache.checksOf(v.state, cluster, r.facts)
+	e.findings = slices.Clone(e.findings)
+	agent := v.state.AgentStatus(cluster) // each report confirms the facts
+	r.isCurrent = isAgentConnected && v.isReporting(cluster)
+	if !r.isCurrent {
+		e.add(response.LevelUnknown, checkFacts, nil, "Check that the agent runs and reaches its hub.",
+			"The facts may be out of date: the agent last reported at %s.", agent.At.UTC().Format(time.RFC3339))
+	}
+	e.compareRoots(v)
+	e.checkCAExpiry(v.now)
+	e.compareClocks(agent.Report)
+
+	r.findings = e.findings
+	slices.SortStableFunc(r.findings, func(a, b *finding) int {
+		return cmp.Compare(slices.Index(response.Levels, a.level), slices.Index(response.Levels, b.level))
+	})
+	return r
+}
+
+func (v *Evaluator) isReporting(cluster intent.Path) bool {
+	return v.now.Sub(v.state.AgentStatus(cluster).At) <= clusters.MaxReportAge
+}
+
+// Errors describes the errors of a cluster that concern some intents or its record, as far as canSee accepts
+// them. The cluster must have facts. Errors compares nothing with other clusters, so it is cheap enough for each write.
+func (v *Evaluator) Errors(cluster intent.Path, paths []intent.Path, canSee func(intent.Path) bool) (messages []string) {
+	for _, f := range v.cache.checksOf(v.state, cluster, v.state.Facts(cluster).Facts).findings {
+		if f.level != response.LevelError || f.visibleSubject(cluster, canSee) == "" {
+			continue
+		}
+		isAboutRecord := !f.isAboutApp() && slices.Contains(paths, cluster)
+		if isAboutRecord || f.intents != nil && slices.ContainsFunc(paths, f.concerns) {
+			messages = append(messages, f.message+" "+f.fix)
+		}
+	}
+	return messages
+}

@@ -1,0 +1,124 @@
+package health
+
+import (
+	"net"
+	"slices"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// checkGateways checks the gateways that calls pass.
+func (e *checks) checkGateways() {
+	if len(e.callers.clusters) > 0 && e.record.Gateway(intent.EastWest) == nil {
+		e.add(response.LevelError, checkGateway, nil, "Add it to the record, and install it.", "Other clusters call this one, and its record has no east-west gateway.").intents = e.callers.intents
+	}
+	for _, g := range e.gateways {
+		if f := e.factsOf(g); f != nil {
+			e.checkGateway(g, f)
+			e.checkProxies(g, f)
+			e.checkForeignPolicies(g, f)
+		}
+	}
+}
+
+func (e *checks) checkGateway(w *workload, f *intent.WorkloadFacts) {
+	g := w.gateway
+	name := g.Namespace + "/" + g.Name
+	install := "Install the gateway with the output of `meshwright cluster values " + e.cluster.ClusterName() + " --gateway " + g.Name + "`, or correct the record."
+	switch {
+	case !f.HasReadyPod:
+		e.add(unreadyLevel(f), checkGateway, w, install, "Gateway %s has no ready pod with the label %s, so calls through it fail.", name, f.Workload.Selector)
+		return
+	case g.Role != intent.Egress && slices.ContainsFunc(f.Pods, func(p intent.PodFacts) bool { return p.UsesHostNetwork }):
+		return // callers reach the pods without the Service
+	case f.Service == nil:
+		e.add(response.LevelError, checkGateway, w, install, "Gateway %s has no Service, so calls through it fail.", name)
+		return
+	case f.Service.MissesPods:
+		e.add(response.LevelError, checkGateway, w, install, "The Service of gateway %s selects none of the pods with the label %s.", name, f.Workload.Selector)
+	}
+	ports := []int{g.Ports.HTTPS}
+	switch g.Role {
+	case intent.EastWest:
+		ports = []int{g.Ports.TLS}
+	case intent.Ingress:
+		ports = append(ports, g.Ports.HTTP)
+		for _, m := range g.TCPPorts {
+			ports = append(ports, m.Port)
+		}
+	}
+	usesNodePort := false
+	for _, port := range ports {
+		i := slices.IndexFunc(f.Service.Ports, func(p intent.PortFacts) bool { return p.Port == port || p.NodePort == port })
+		if i < 0 { // an ingress gateway may need only some of its ports
+			e.add(errorIf(g.Role != intent.Ingress), checkGateway, w, install, "The Service of gateway %s has no port %d, so calls to that port fail.", name, port)
+		}
+		usesNodePort = usesNodePort || i >= 0 && f.Service.Ports[i].NodePort == port
+	}
+	if g.Role != intent.Egress {
+		e.checkAddresses(w, f.Service, usesNodePort)
+	}
+}
+
+// checkAddresses compares the addresses of a gateway's Service with those of the record. NAT, or a DNS name
+// that resolves only outside the cluster, may lead to the gateway. An address is therefore known to be
+// wrong only if the Service had it before.
+func (e *checks) checkAddresses(w *workload, s *intent.ServiceFacts, usesNodePort bool) {
+	const correctRecord = "Write the gateway's address into the record, or update its DNS name."
+	g, name, actual := w.gateway, w.Namespace+"/"+w.Service, slices.Concat(s.Addresses, s.NodeAddresses)
+	var lost, unverified []string
+	for _, a := range g.Addresses {
+		switch {
+		case slices.Contains(actual, a) || len(s.NodeAddresses) == intent.MaxFactValues: // a full list may omit the node
+		case slices.Contains(e.state.Facts(e.cluster).KnownAddresses, a):
+			lost = append(lost, a)
+		case isIPAddress(a):
+			unverified = append(unverified, a)
+		}
+	}
+
+	switch {
+	case len(g.Addresses) == 0 && g.Role == intent.EastWest:
+		e.add(response.LevelError, checkGatewayAddress, w, correctRecord, "The record has no address for gateway %s, so other clusters can't call it.", name)
+	case len(actual) == 0 && usesNodePort:
+	case len(actual) == 0:
+		e.add(response.LevelError, checkGatewayAddress, w, "Give the Service a load balancer or an external IP, or use a node port.",
+			"The Service of gateway %s has no external address, so calls from outside the cluster fail.", name)
+	case len(lost) > 0:
+		e.add(response.LevelError, checkGatewayAddress, w, correctRecord, "Gateway %s has moved to %s, and the record still says %s, so new connections to it fail.",
+			name, strings.Join(actual, ", "), strings.Join(lost, ", "))
+	case len(unverified) > 0:
+		e.add(response.LevelWarning, checkGatewayAddress, w, correctRecord, "Gateway %s has the address %s, and the record says %s, so calls fail unless NAT leads there.",
+			name, strings.Join(actual, ", "), strings.Join(unverified, ", "))
+	}
+}
+
+func isIPAddress(address string) bool { return net.ParseIP(address) != nil }
+
+// KnownAddresses returns the gateway addresses in a cluster's record that a gateway's Service has in
+// the stored facts, or had in earlier ones. The hub stores the result with the next facts.
+func KnownAddresses(st *state.State, cluster intent.Path) (out []string) {
+	stored, record := st.Facts(cluster), st.ForCluster(cluster).Get(cluster)
+	if record == nil {
+		return nil
+	}
+	seen := stored.KnownAddresses
+	if stored.Facts != nil && stored.Facts.Kubernetes != nil {
+		for _, w := range stored.Facts.Kubernetes.Workloads {
+			if w.Workload.IsGateway && w.Service != nil {
+				seen = slices.Concat(seen, w.Service.Addresses, w.Service.NodeAddresses)
+			}
+		}
+	}
+	for _, g := range record.ClusterSpec().Gateways {
+		for _, a := range g.Addresses {
+			if slices.Contains(seen, a) {
+				out = append(out, a)
+			}
+		}
+	}
+	return out
+}

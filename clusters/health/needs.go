@@ -1,0 +1,262 @@
+package health
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/labels"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// needs has everything that the intents expect of one cluster.
+type needs struct {
+	cluster  intent.Path
+	record   *intent.ClusterSpec
+	apps     []placedApp
+	gateways []*workload // that calls pass
+
+	callers, callees peers
+}
+
+// peers are the other clusters that call this one with mutual TLS, or that it calls. Equal clusters
+// share the lists, which may therefore include the cluster itself.
+type peers struct {
+	clusters [][]intent.Path
+	intents  [][]intent.Path // the clients that make these calls
+}
+
+// add adds the other ends of a call, unless the call stays within the cluster own.
+func (p *peers) add(own intent.Path, c *call, list []intent.Path) {
+	if len(list) == 0 || len(list) == 1 && list[0] == own {
+		return
+	}
+	p.intents = append(p.intents, c.clients)
+	if !slices.ContainsFunc(p.clusters, func(other []intent.Path) bool { return keyOf(other) == keyOf(list) }) {
+		p.clusters = append(p.clusters, list)
+	}
+}
+
+type placedApp struct {
+	*app
+	dataPlane intent.DataPlane
+}
+
+// app has the needs of an app that are the same on all its clusters.
+type app struct {
+	workloads          []*workload
+	incoming, outgoing []*call
+	viaGateway         map[intent.GatewayRole][]intent.Path // the intents that need an ingress or an egress gateway
+	called             map[[2]string]intent.Path            // a client intent for each service that the app calls, by namespace and name
+}
+
+// workload is a service, a client or a gateway.
+type workload struct {
+	intent.Workload
+	intents  [][]intent.Path // that depend on the pods
+	project  intent.Path     // that owns the pods; "" for a gateway
+	account  string          // "" if any will do
+	isInMesh bool
+
+	gateway *intent.Gateway
+
+	// These describe a service.
+	ports      []intent.ServicePort
+	isHeadless bool
+	isEnforced bool // its policies refuse callers that are not clients
+}
+
+// call stands for all calls of one app to the services of another that have the same scope.
+type call struct {
+	key        callKey
+	visibility state.Visibility
+	client     *intent.Object // the first one
+	clients    []intent.Path
+}
+
+type callKey struct {
+	serverGroup, clientGroup intent.Path
+	serverApp, clientApp     string
+	scope                    intent.Scope
+}
+
+// appCache lets clusters share the needs of their apps. Rollouts give some clusters another State.
+type appCache map[appKey]*app
+
+type appKey struct {
+	state *state.State
+	group intent.Path
+	name  string
+}
+
+// Workloads returns the workloads whose facts the agent of a cluster should report, in a fixed order.
+func Workloads(st *state.State, cluster intent.Path) []intent.Workload {
+	out, n := []intent.Workload{}, appCache{}.needsOf(st, cluster)
+	for _, g := range n.gateways {
+		out = append(out, g.Workload)
+	}
+	for _, a := range n.apps {
+		for _, w := range a.workloads {
+			out = append(out, w.Workload)
+		}
+	}
+	slices.SortStableFunc(out, func(a, b intent.Workload) int {
+		return cmp.Or(cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Service, b.Service), cmp.Compare(a.Selector, b.Selector))
+	})
+	out = slices.Compact(out)
+	return out[:min(len(out), intent.MaxFactWorkloads)]
+}
+
+func gatewayWorkload(g *intent.Gateway) intent.Workload {
+	hosts := slices.DeleteFunc(slices.Clone(g.Addresses), isIPAddress)
+	return intent.Workload{Namespace: g.Namespace, Selector: labels.Set(g.Selector).String(), Service: g.Name, IsGateway: true, Hosts: strings.Join(hosts, ",")}
+}
+
+// needsOf returns the needs of a cluster. Its cost does not depend on the size of the fleet.
+func (c appCache) needsOf(st *state.State, cluster intent.Path) *needs {
+	st = st.ForCluster(cluster)
+	n, object := &needs{cluster: cluster, record: &intent.ClusterSpec{}}, st.Get(cluster)
+	if object == nil {
+		return n
+	}
+	n.record = object.ClusterSpec()
+	viaGateway, isSeen := map[intent.GatewayRole][][]intent.Path{}, map[intent.Path]bool{}
+	for o := range st.SelectingCluster(cluster) {
+		group, isGroup := o.Spec.(*intent.GroupSpec)
+		if !isGroup || isSeen[o.Path] {
+			continue
+		}
+		isSeen[o.Path] = true
+		for _, p := range group.Placements {
+			if !st.Includes(p.ClusterSelector(), object) {
+				continue
+			}
+			key := appKey{st, o.Path, p.App}
+			if c[key] == nil {
+				c[key] = newApp(st, o, p.App)
+			}
+			a := c[key]
+			plane := st.DataPlane(o.Path, p.App, object)
+			n.apps = append(n.apps, placedApp{a, plane})
+			for role, list := range a.viaGateway {
+				viaGateway[role] = append(viaGateway[role], list)
+			}
+			if !plane.HasSidecars() {
+				continue // ambient calls stay within the cluster
+			}
+			for _, in := range a.incoming {
+				n.callers.add(cluster, in, in.visibility.RemoteCallersOf(in.client, cluster))
+			}
+			for _, out := range a.outgoing {
+				n.callees.add(cluster, out, out.visibility.ServersFor(cluster))
+			}
+		}
+	}
+
+	viaGateway[intent.EastWest] = n.callers.intents
+	for i := range n.record.Gateways {
+		g := &n.record.Gateways[i]
+		isSpare := g.Role == intent.Egress && g != n.record.Gateway(intent.Egress)
+		if len(viaGateway[g.Role]) > 0 && !isSpare {
+			n.gateways = append(n.gateways, &workload{Workload: gatewayWorkload(g), intents: viaGateway[g.Role], gateway: g})
+		}
+	}
+	return n
+}
+
+// listKey identifies a shared list of clusters by its address.
+type listKey struct {
+	first  *intent.Path
+	length int
+}
+
+func keyOf(list []intent.Path) listKey { return listKey{&list[0], len(list)} }
+
+func newApp(st *state.State, group *intent.Object, name string) *app {
+	a := &app{viaGateway: map[intent.GatewayRole][]intent.Path{}, called: map[[2]string]intent.Path{}}
+	for in := range st.List(intent.KindService, group.Path) {
+		spec := in.ServiceSpec()
+		if spec.App != name {
+			continue
+		}
+		if spec.ExternalSupport {
+			a.viaGateway[intent.Ingress] = append(a.viaGateway[intent.Ingress], in.Path)
+		}
+		a.workloads = append(a.workloads, serviceWorkload(st, group, in))
+		for client := range st.List(intent.KindClient, in.Path) {
+			a.incoming = addCall(a.incoming, st, in, client)
+		}
+	}
+	clients := slices.Collect(st.List(intent.KindClient, group.Path))
+	for p := range st.CrossGroupClients(group.Path) {
+		clients = append(clients, st.Get(p))
+	}
+	for _, client := range clients {
+		spec := client.ClientSpec()
+		if spec.App != name || intent.ClientGroup(client) != group.Path {
+			continue
+		}
+		in := st.Get(client.Path.Service())
+		a.outgoing = addCall(a.outgoing, st, in, client)
+		a.called[[2]string{st.Namespace(in.Path), in.ServiceSpec().ServiceName}] = client.Path
+		account := cmp.Or(spec.ServiceAccount, group.GroupSpec().ServiceAccounts[name])
+		for _, namespace := range st.ClientNamespaces(client) {
+			a.addCaller(client.Path, workload{
+				Workload: intent.Workload{Namespace: namespace, Selector: st.PodLabels(client)},
+				project:  group.Path.Project(), account: account, isInMesh: in.ServiceSpec().HasSidecar() && !spec.Plaintext,
+			})
+		}
+	}
+	for o := range st.List(intent.KindExternalService, group.Path) {
+		spec := o.ExternalServiceSpec()
+		if spec.App != name {
+			continue
+		}
+		if spec.EgressGateway {
+			a.viaGateway[intent.Egress] = append(a.viaGateway[intent.Egress], o.Path)
+		}
+		a.addCaller(o.Path, workload{Workload: intent.Workload{Namespace: st.Namespace(o.Path), Selector: st.AppLabels(group.Path, name)}, project: group.Path.Project(), isInMesh: true})
+	}
+	return a
+}
+
+// addCaller adds the pods that make the calls of an intent. Intents that expect the same of the pods share a workload.
+func (a *app) addCaller(p intent.Path, w workload) {
+	if w.Selector == "" { // the pods can't be found
+		return
+	}
+	for _, known := range a.workloads {
+		if known.Workload == w.Workload && known.account == w.account && known.isInMesh == w.isInMesh {
+			known.intents[0] = append(known.intents[0], p)
+			return
+		}
+	}
+	w.intents = [][]intent.Path{{p}}
+	a.workloads = append(a.workloads, &w)
+}
+
+func serviceWorkload(st *state.State, group, service *intent.Object) *workload {
+	spec := service.ServiceSpec()
+	return &workload{
+		Workload: intent.Workload{Namespace: st.Namespace(service.Path), Selector: st.PodLabels(service), Service: spec.ServiceName},
+		intents:  [][]intent.Path{{service.Path}}, project: group.Path.Project(), account: group.GroupSpec().ServiceAccounts[spec.App], isInMesh: spec.HasSidecar(),
+		ports: spec.AllPorts(), isHeadless: intent.MergeServiceSpecs(st.IntentsOfService(service)).Headless,
+		isEnforced: spec.Authorization != intent.AuthorizeOpen && spec.Authorization != intent.AuthorizeAudit,
+	}
+}
+
+// addCall adds the call of a client, unless it can't use mutual TLS.
+func addCall(calls []*call, st *state.State, in, client *intent.Object) []*call {
+	spec, visibility := in.ServiceSpec(), st.Visibility(in)
+	if !spec.HasSidecar() {
+		return calls
+	}
+	key := callKey{in.Path.Group(), intent.ClientGroup(client), spec.App, client.ClientSpec().App, visibility.Scope()}
+	if i := slices.IndexFunc(calls, func(c *call) bool { return c.key == key }); i >= 0 {
+		calls[i].clients = append(calls[i].clients, client.Path)
+		return calls
+	}
+	return append(calls, &call{key, visibility, client, []intent.Path{client.Path}})
+}

@@ -1,0 +1,180 @@
+package health
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+)
+
+// A Report holds the findings about one cluster, the worst first. It must not be modified.
+type Report struct {
+	cluster   intent.Path
+	facts     *intent.ClusterFacts // nil if no agent has reported any
+	isCurrent bool                 // the agent would have reported a change
+	findings  []*finding
+}
+
+// A finding is the result of a check that did not pass.
+type finding struct {
+	level        response.Level
+	check        *check
+	message, fix string
+
+	workload *workload       // nil if the finding is about the whole cluster
+	intents  [][]intent.Path // that are affected; nil means all
+	port     int             // of the service; 0 means all
+	peer     intent.Path     // another cluster that the message names
+
+	isTotal    bool // all pods of the workload are affected
+	onlyAllows bool // it can admit a forbidden call, but can't fail an allowed one
+}
+
+// healthOfLevel maps the levels that affect health to the state that they cause.
+var healthOfLevel = map[response.Level]response.State{
+	response.LevelError:       response.StateDegraded,
+	response.LevelProgressing: response.StateProgressing,
+	response.LevelUnknown:     response.StateUnknown,
+}
+
+func (f *finding) affectsHealth() bool { return healthOfLevel[f.level] != "" }
+
+// concerns reports whether the finding affects the intent at p or one below it. The path "" stands for all intents.
+func (f *finding) concerns(p intent.Path) bool {
+	switch p.Kind() {
+	case intent.KindRoutingRule: // the proxies of the clients apply it
+		p = p.Service()
+	case intent.KindIstioResource: // it may select any pods
+		p = p.Group()
+	}
+	if p == "" || f.intents == nil {
+		return true
+	}
+	return slices.ContainsFunc(f.intents, func(list []intent.Path) bool {
+		return slices.ContainsFunc(list, func(affected intent.Path) bool { return affected.IsWithin(p) || p.IsWithin(affected) })
+	})
+}
+
+// isAboutApp reports whether the finding is about the pods of a project, and not about Istio or a gateway.
+func (f *finding) isAboutApp() bool { return f.workload != nil && !f.workload.IsGateway }
+
+// identity stays the same while a problem lasts, even if the affected pods are replaced.
+func (f *finding) identity() string {
+	w := cmp.Or(f.workload, &workload{})
+	return fmt.Sprintln(f.check.name, w.Namespace, cmp.Or(w.Service, w.Selector), f.port)
+}
+
+// Condition returns the health of the intent at p on this cluster, or for "" the health of the whole cluster.
+// The condition names no intent or pod, so every reader may see it, and equal clusters have equal conditions.
+func (r *Report) Condition(p intent.Path) response.Condition {
+	return r.condition(func(f *finding) bool { return f.concerns(p) })
+}
+
+// Enforcement is like [Report.Condition], but considers only whether the proxies have received
+// the configuration. It tells whether a revocation is in effect.
+func (r *Report) Enforcement(p intent.Path) response.Condition {
+	return r.condition(func(f *finding) bool {
+		isBehind := f.check == checkProxySync || f.check == checkProxyRejection
+		return isBehind && f.workload.Service != "" && f.concerns(p)
+	})
+}
+
+func (r *Report) condition(includes func(*finding) bool) response.Condition {
+	switch {
+	case r.facts == nil:
+		return response.Condition{State: response.StateUnknown, Reason: checkFacts.name, Message: "no agent reports on the cluster"}
+	case !r.isCurrent:
+		return response.Condition{State: response.StateUnknown, Reason: checkFacts.name, Message: "the agent's last report may be out of date"}
+	}
+
+	out := response.Condition{State: response.StateHealthy}
+	var names, summaries []string
+	for _, f := range r.findings {
+		state := healthOfLevel[f.level]
+		if state == "" || len(names) > 0 && state != out.State {
+			break
+		}
+		if !slices.Contains(names, f.check.name) && includes(f) {
+			out.State, names, summaries = state, append(names, f.check.name), append(summaries, f.check.summary)
+		}
+	}
+	out.Reason, out.Message = strings.Join(names, ","), strings.Join(summaries, "; ")
+	return out
+}
+
+// Key is equal for clusters on which the same intents have the same health.
+func (r *Report) Key() string {
+	if !r.isCurrent {
+		return r.Condition("").Message
+	}
+	var key strings.Builder
+	for _, f := range r.findings {
+		if !f.affectsHealth() {
+			break
+		}
+		key.WriteString(string(f.level) + f.identity())
+		for _, list := range f.intents {
+			key.WriteString(string(list[0]))
+		}
+	}
+	return key.String()
+}
+
+// SeesProxies reports whether the agent currently compares the cluster's pods with the proxies that istiod knows.
+func (r *Report) SeesProxies() bool {
+	return r.isCurrent && r.facts.Kubernetes != nil && len(r.facts.Meshes) > 0 && len(r.facts.Errors) == 0
+}
+
+// Findings returns the findings that concern the intent at p, or all for "". It leaves out and counts the
+// findings about intents that canSee rejects, and names another cluster only if canRead accepts it.
+func (r *Report) Findings(p intent.Path, canSee, canRead func(intent.Path) bool) (out []response.ClusterFinding, hidden int) {
+	out = []response.ClusterFinding{}
+	isListed := map[string]bool{} // the same pods may be both a service and a client
+	for _, f := range r.findings {
+		if isListed[f.message] || !f.concerns(p) {
+			continue
+		}
+		subject := f.visibleSubject(r.cluster, canSee)
+		if subject == "" {
+			hidden++
+			continue
+		}
+		isListed[f.message] = true
+
+		message := f.message
+		if f.peer != "" && !canRead(f.peer) {
+			message = strings.ReplaceAll(message, f.peer.ClusterName(), "another cluster")
+		}
+		out = append(out, response.ClusterFinding{Level: f.level, Check: f.check.name, Message: message, Fix: f.fix, Intent: subject})
+	}
+	return out, hidden
+}
+
+// visibleSubject returns the cluster or an intent that a finding is about, or "" if the reader may see none.
+func (f *finding) visibleSubject(cluster intent.Path, canSee func(intent.Path) bool) intent.Path {
+	subjects := []intent.Path{""} // Envoy's error at a shared gateway may quote the routes of any project
+	if f.isAboutApp() {
+		subjects = slices.Concat(f.intents...)
+	} else if f.check != checkProxyRejection {
+		return cluster
+	}
+	if i := slices.IndexFunc(subjects, canSee); i >= 0 {
+		return cmp.Or(subjects[i], cluster)
+	}
+	return ""
+}
+
+// podsOf returns the reported pods of a workload.
+func (r *Report) podsOf(w intent.Workload) []intent.PodFacts {
+	if r.facts != nil && r.facts.Kubernetes != nil {
+		for _, f := range r.facts.Kubernetes.Workloads {
+			if f.Workload == w {
+				return f.Pods
+			}
+		}
+	}
+	return nil
+}

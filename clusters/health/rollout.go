@@ -1,0 +1,44 @@
+package health
+
+import (
+	"hash/crc32"
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// Problems returns a hash of each error of a cluster. A rollout stores the hashes when it reaches the cluster.
+func (v *Evaluator) Problems(cluster intent.Path) (hashes []uint32) {
+	r := v.Report(cluster, true)
+	for _, f := range r.findings {
+		if f.level == response.LevelError {
+			hashes = append(hashes, r.hash(f))
+		}
+	}
+	return hashes
+}
+
+func (r *Report) hash(f *finding) uint32 {
+	return crc32.ChecksumIEEE([]byte(string(r.cluster) + " " + f.identity()))
+}
+
+// RolloutCondition returns the health of a rollout's change on this cluster. It ignores the problems that
+// existed before the change, and those of other projects' pods.
+func (r *Report) RolloutCondition(st *state.State, rollout *intent.RolloutSpec) response.Condition {
+	changesCluster := rollout.HasProject("")
+	return r.condition(func(f *finding) bool {
+		if rollout.IsKnownProblem(r.hash(f)) {
+			return false
+		}
+		if f.isAboutApp() && !rollout.HasProject(f.workload.project) {
+			return changesCluster && st.Project(f.workload.project) == nil // a tenant must not be able to fail an admin's rollout
+		}
+		// A proxy rejects a whole route table or listener, whichever intent has broken it.
+		if changesCluster || f.check == checkProxyRejection {
+			return true
+		}
+		return slices.ContainsFunc(rollout.Ops, func(op intent.Op) bool { return f.concerns(op.Path) })
+	})
+}

@@ -1,0 +1,118 @@
+package health
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+)
+
+// trust has the fingerprints of a mesh's root certificates, and of the others that it accepts.
+type trust struct{ roots, others []string }
+
+// trustOf returns the roots in a cluster's facts. It is false if they are unknown.
+func trustOf(f *intent.ClusterFacts) (t trust, isKnown bool) {
+	if f == nil || f.Kubernetes == nil {
+		return t, false
+	}
+	t.roots = f.Kubernetes.Roots
+	for _, m := range f.Meshes {
+		t.others = append(t.others, m.OtherRoots...)
+	}
+	return t, len(t.roots) > 0
+}
+
+// allowsMutualTLS reports whether each of two meshes accepts a root of the other. While a mesh has
+// several roots, the facts don't say which one signs.
+func (t trust) allowsMutualTLS(peer trust) bool { return t.accepts(peer) && peer.accepts(t) }
+
+func (t trust) accepts(peer trust) bool {
+	return slices.ContainsFunc(peer.roots, func(root string) bool { return slices.Contains(t.roots, root) || slices.Contains(t.others, root) })
+}
+
+// A trustGroup stands for the clusters with the same roots. The roots are empty if they are unknown or were reported long ago.
+type trustGroup struct {
+	trust
+	first intent.Path
+}
+
+// groupByTrust groups a list of clusters once for all clusters that share the list.
+func (v *Evaluator) groupByTrust(list []intent.Path) []trustGroup {
+	if groups, isKnown := v.trusts[keyOf(list)]; isKnown {
+		return groups
+	}
+	var groups []trustGroup
+	isSeen := map[[2]string]bool{}
+	for _, cluster := range list {
+		t, isKnown := trustOf(v.state.Facts(cluster).Facts)
+		if !isKnown || !v.isReporting(cluster) {
+			t = trust{}
+		}
+		key := [2]string{strings.Join(t.roots, ","), strings.Join(t.others, ",")}
+		if !isSeen[key] {
+			isSeen[key], groups = true, append(groups, trustGroup{t, cluster})
+		}
+	}
+	v.trusts[keyOf(list)] = groups
+	return groups
+}
+
+// compareRoots compares the cluster's roots with those of the clusters that it calls or is called by.
+func (e *checks) compareRoots(v *Evaluator) {
+	own, isKnown := trustOf(e.facts)
+	if !isKnown {
+		return
+	}
+	var different, unknown intent.Path // the first peer of each kind
+	for _, list := range slices.Concat(e.callers.clusters, e.callees.clusters) {
+		for _, g := range v.groupByTrust(list) {
+			switch {
+			case g.first == e.cluster:
+			case len(g.roots) == 0:
+				unknown = cmp.Or(unknown, g.first)
+			case different == "" && !own.allowsMutualTLS(g.trust):
+				different = g.first
+			}
+		}
+	}
+
+	if different != "" {
+		f := differentRoots(own, different)
+		f.intents = slices.Concat(e.callers.intents, e.callees.intents)
+		e.findings = append(e.findings, f)
+	}
+	if unknown != "" { // one offline shop must not hide the health of a data center
+		e.add(response.LevelInfo, checkRootCA, nil, "Run `meshwright doctor` for that cluster.",
+			"The root CA of %s is unknown or was reported long ago, so it was not compared with this cluster's.", unknown.ClusterName()).peer = unknown
+	}
+}
+
+func differentRoots(own trust, peer intent.Path) *finding {
+	return &finding{
+		level: response.LevelError, check: checkRootCA, peer: peer,
+		message: fmt.Sprintf("The root CA here, with the fingerprint %.16s, is not that of %s, so calls between them fail with 503.", own.roots[0], peer.ClusterName()),
+		fix:     "Give the cluster that differs a CA below the fleet's root in the Secret cacerts. Then restart its istiod and its pods.",
+	}
+}
+
+// caRenewalPeriod is how long before its expiry a mesh CA causes a warning.
+const caRenewalPeriod = 30 * 24 * time.Hour
+
+func (e *checks) checkCAExpiry(now time.Time) {
+	const renew = "Renew the certificate in the Secret cacerts."
+	for _, m := range e.facts.Meshes {
+		if m.CAExpiry.IsZero() || m.CAExpiry.Sub(now) > caRenewalPeriod {
+			continue
+		}
+		at := m.CAExpiry.UTC().Format(time.RFC3339)
+		if now.After(m.CAExpiry) {
+			e.add(response.LevelError, checkCAExpiry, nil, renew, "The mesh CA expired at %s, so new connections fail with 503.", at)
+		} else {
+			e.add(response.LevelWarning, checkCAExpiry, nil, renew, "The mesh CA expires at %s.", at)
+		}
+	}
+}
