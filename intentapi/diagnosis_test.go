@@ -2,6 +2,7 @@ package intentapi_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -10,6 +11,8 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/clusters"
+	"github.com/meshwright/meshwright/clusters/delivery"
+	"github.com/meshwright/meshwright/clusters/health"
 	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/raftstore"
@@ -32,7 +35,8 @@ func (s *server) reportFacts(cluster, text string) {
 	snap := s.snapshots.Build(s.store.State(), intent.ClusterPath("acme", cluster))
 	s.tracker.RecordReport(snap.Cluster, snap.Summary().XDSHash(), snap.Revision, &intent.AgentReport{})
 	s.tracker.RecordFacts(snap.Cluster, fmt.Sprint(time.Now().UnixNano()), facts)
-	if _, err := rules.Commit(s.t.Context(), s.store, rules.Command{Kind: rules.Acknowledge, At: time.Now(), Acknowledgments: s.tracker.TakeAcknowledgments()}); err != nil {
+	verified := (&delivery.Observer{Snapshots: s.snapshots}).Verify(s.store.State(), s.tracker.TakeAcknowledgments()...)
+	if _, err := rules.Commit(s.t.Context(), s.store, rules.Command{Kind: rules.Acknowledge, At: time.Now(), Acknowledgments: verified}); err != nil {
 		s.t.Fatal(err)
 	}
 }
@@ -137,4 +141,85 @@ func TestDiagnosisByRole(t *testing.T) {
 		"viewer":           "Degraded: Error/Service Error/RootCA, hidden 0, facts false, shop/basket, that of acme/edge-2",
 		"viewer-elsewhere": "Degraded: Error/RootCA, hidden 1, facts false, that of acme/edge-2",
 	}, got)
+}
+
+// withProxyProblem returns healthyFacts with a problem of the basket's proxy.
+func withProxyProblem(state intent.ProxyState, pod string) string {
+	return strings.Replace(healthyFacts, `"pods":`, fmt.Sprintf(`"proxies":[{"state":%q,"pod":%q}],"pods":`, state, pod), 1)
+}
+
+// TestMovedGateway checks that the hub remembers a gateway's address across any number of reports.
+func TestMovedGateway(t *testing.T) {
+	t.Parallel()
+	s := start(t)
+	s.fleet()
+	s.acknowledgeAll(s.connect("edge-1", clusters.AgentProtocol), "edge-1")
+	s.reportFacts("edge-2", healthyFacts)
+
+	var got []string
+	for _, address := range []string{"10.0.0.1", "192.0.2.1", "192.0.2.8", "192.0.2.9", "192.0.2.1"} {
+		s.reportFacts("edge-1", strings.Replace(healthyFacts, "192.0.2.1", address, 1))
+		_, summary := s.diagnosis()
+		got = append(got, summary)
+	}
+	const moved = "Degraded: Error/GatewayAddress"
+	diff(t, "the diagnoses", []string{"Healthy: Warning/GatewayAddress", "Healthy:", moved, moved, "Healthy:"}, got)
+}
+
+func TestWriteWarnsOfFacts(t *testing.T) {
+	t.Parallel()
+	s, issuer := startWithAccess(t)
+	s.reportFacts("edge-1", healthyFacts)
+	warnings := func(caller string, ops ...string) []string {
+		var done response.Transaction
+		parseInto(t, s.withToken(issuer.Token(caller)).must(200, "POST", "/v2/transactions?confirm=true", tx(ops...)).body, &done)
+		return slices.DeleteFunc(append([]string{}, done.Warnings...), func(w string) bool { return !strings.Contains(w, " reports: ") })
+	}
+
+	diff(t, "a port that the Service lacks", []string{"acme/edge-1 reports: Service shop/basket has no port 8081. Add the port to the Service, or correct the intent."},
+		warnings("editor", op("PUT", servicePath, `,"body":`+changedServiceBody)))
+	diff(t, "an unrelated write", []string{}, warnings("root", putService("bank", "api", "")...))
+	diff(t, "the repair", []string{}, warnings("editor", op("PUT", servicePath, `,"body":`+serviceBody)))
+}
+
+// TestRolloutHealth checks which problems of the basket's pods hold up a rollout.
+func TestRolloutHealth(t *testing.T) {
+	t.Parallel()
+	const passes = "acme/edge-1 confirmed the change"
+	own := []string{op("PUT", clientPath+"/access-points/write", `,"body":{"spec":{"action":"ALLOW","url":["/basket"],"access":["POST"]}}`)}
+	absent, rejecting := withProxyProblem(intent.ProxyAbsent, "a"), withProxyProblem(intent.ProxyRejecting, "a")
+	const fails = "acme/edge-1 in wave 1 is degraded since the change: a proxy rejects its configuration"
+	for name, c := range map[string]struct {
+		ops           []string
+		before, after string
+		health        response.State
+		decision      string
+	}{
+		"no problem":                         {own, healthyFacts, healthyFacts, response.StateHealthy, passes},
+		"a proxy that is not up to date yet": {own, healthyFacts, withProxyProblem(intent.ProxyPending, ""), response.StateProgressing, "it waits for acme/edge-1"},
+		"a new problem":                      {own, healthyFacts, rejecting, response.StateDegraded, fails},
+		"an old problem in a new pod":        {own, absent, withProxyProblem(intent.ProxyAbsent, "b"), response.StateHealthy, passes},
+		"a new problem after another one":    {own, absent, rejecting, response.StateDegraded, fails},
+		"a problem in another project":       {putService("bank", "api", ""), healthyFacts, rejecting, response.StateHealthy, passes},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s, issuer := startWithAccess(t)
+			s = s.withToken(issuer.Token("root"))
+			s.reportFacts("edge-1", c.before)
+			path := s.rollOut(c.ops...)
+			s.waitForSnapshots()
+			s.acknowledgeAll(s.connect("edge-1", clusters.AgentProtocol), "edge-1")
+			for _, w := range health.Workloads(s.store.State(), edge1) {
+				if w.Namespace == "bank" { // the app is not deployed yet
+					c.after = strings.Replace(c.after, `"workloads":[`, `"workloads":[{"workload":`+encode(t, w)+"},", 1)
+				}
+			}
+			s.reportFacts("edge-1", c.after)
+
+			got := s.rollout(path)
+			cluster := got.Clusters["acme/edge-1"]
+			diff(t, "the rollout", []any{c.health, response.EvidenceProxies, c.decision}, []any{cluster.Health.State, cluster.Evidence, got.Message})
+		})
+	}
 }

@@ -24,11 +24,7 @@ type fleetWatcher struct {
 func (w *fleetWatcher) until(want map[string]string) {
 	w.t.Helper()
 	for !maps.Equal(w.states, want) {
-		var e struct {
-			All      bool
-			Clusters []struct{ Cluster, State, Message string }
-			Removed  []string
-		}
+		var e response.FleetEvent
 		received := next(w.t, w.events)
 		if received.Data == "alive" {
 			w.t.Fatalf("the clusters are %v, want %v", w.states, want)
@@ -38,7 +34,7 @@ func (w *fleetWatcher) until(want map[string]string) {
 			w.states = map[string]string{}
 		}
 		for _, c := range e.Clusters {
-			w.states[c.Cluster] = c.State + " " + c.Message
+			w.states[c.Cluster] = string(c.Sync.State) + " " + c.Sync.Message
 		}
 		for _, name := range e.Removed {
 			delete(w.states, name)

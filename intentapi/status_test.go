@@ -57,7 +57,7 @@ func TestStatus(t *testing.T) {
 	s.fleet()
 	diff(t, "before any edge", map[string]string{"acme/edge-1": "Pending", "acme/edge-2": "Pending"}, s.states(servicePath))
 	fleet := s.must(200, "GET", "/v2/status", "").decoded(t).(map[string]any)
-	diff(t, "fleet", parse(t, `{"total":2,"connected":0,"disconnected":0,"neverSeen":2,"behind":2,"withProblems":0,"unknown":0,"needsAttention":2}`), fleet["clusters"])
+	diff(t, "fleet", parse(t, `{"total":2,"connected":0,"disconnected":0,"neverSeen":2,"behind":2,"withProblems":0,"unknown":0,"health":{"Unknown":2},"needsAttention":2}`), fleet["clusters"])
 	diff(t, "objects", parse(t, `{"AccessPoint":1,"Client":1,"Cluster":2,"DeploymentIntentGroup":1,"Generator":0,"InboundIntent":1,"IstioResource":0,"LogicalCloud":0,"Project":0,"OutboundIntent":0,"RoleBinding":0,"RoutingRule":0,"TrafficGroupIntent":1}`), fleet["objects"])
 
 	path := intent.ClusterPath("acme", "edge-1")
@@ -101,7 +101,7 @@ func TestStatus(t *testing.T) {
 	edge.Close()
 	diff(t, "after the connection", "Disconnected", s.must(200, "GET", shortPath("status", edge1), "").member(t, "connectivity"))
 	fleet = s.must(200, "GET", "/v2/status", "").decoded(t).(map[string]any)
-	diff(t, "fleet", parse(t, `{"total":2,"connected":0,"disconnected":1,"neverSeen":1,"behind":1,"withProblems":0,"unknown":0,"needsAttention":2}`), fleet["clusters"])
+	diff(t, "fleet", parse(t, `{"total":2,"connected":0,"disconnected":1,"neverSeen":1,"behind":1,"withProblems":0,"unknown":0,"health":{"Unknown":2},"needsAttention":2}`), fleet["clusters"])
 	if fleet["oldestUnacknowledgedRevision"] == nil || fleet["needsAttention"].([]any)[1].(map[string]any)["cluster"] != "acme/edge-2" {
 		t.Errorf("fleet: %v", fleet)
 	}
