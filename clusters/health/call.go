@@ -84,7 +84,8 @@ func (c *examinedCall) selectAtClient() {
 	var wrongIdentity *finding
 	for _, f := range c.client.findings {
 		isAboutOthers := f.workload != nil && (f.workload.Namespace != caller.Namespace || f.workload.Selector != caller.Selector)
-		if isAboutOthers || !f.affectsHealth() || f.port != 0 || c.server == nil && !f.check.mayAllow {
+		isHarmless := !f.affectsHealth() && f.check != checkServiceAccount || c.server == nil && !f.check.mayAllow
+		if isAboutOthers || isHarmless || f.port != 0 {
 			continue
 		}
 		e := effect{finding: f, report: c.client, hops: clientHops}
@@ -141,6 +142,9 @@ func (c *examinedCall) evaluateIdentities(f *finding, pods []intent.PodFacts) {
 	}
 	isRefused := all(verdicts, func(v response.Verdict) bool { return v == response.VerdictRefused })
 	last.Outcome = c.outcomeOf(effect{finding: f, report: c.client, failsAll: isRefused})
+	if c.client.isCurrent && all(verdicts, func(v response.Verdict) bool { return v == response.VerdictAllowed }) {
+		last.Verdict = response.VerdictAllowed
+	}
 }
 
 // selectAtServer selects the findings about the service, its cluster, and the gateway that the call passes.

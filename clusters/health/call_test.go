@@ -19,10 +19,10 @@ func readAllOn(intent.Path, ...intent.Path) bool { return true }
 // explainCall explains the call of the client in a store of newStore, whose clusters are all in sync.
 func explainCall(t *testing.T, st *state.State, canSeeFacts func(intent.Path, ...intent.Path) bool) *response.Explanation {
 	t.Helper()
-	return explainMethod(t, st, "GET", canSeeFacts)
+	return explainRequest(t, st, "client", "GET", canSeeFacts)
 }
 
-func explainMethod(t *testing.T, st *state.State, method string, canSeeFacts func(intent.Path, ...intent.Path) bool) *response.Explanation {
+func explainRequest(t *testing.T, st *state.State, app, method string, canSeeFacts func(intent.Path, ...intent.Path) bool) *response.Explanation {
 	t.Helper()
 	examiner := &health.CallExaminer{
 		State: st, CanSee: canSeeFacts,
@@ -37,7 +37,7 @@ func explainMethod(t *testing.T, st *state.State, method string, canSeeFacts fun
 			}
 			return revisions
 		},
-	}, traffic.Question{Client: "p/ca/v1/g0/client", Service: fleettest.ServicePath(0, 0), Method: method, Path: "/"})
+	}, traffic.Question{Client: "p/ca/v1/g0/" + app, Service: fleettest.ServicePath(0, 0), Method: method, Path: "/"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -86,5 +86,22 @@ func TestFaultOnOneOfLikeClusters(t *testing.T) {
 	acknowledge(t, m, report(server, facts, fleettest.Epoch)...)
 	if e := explainCall(t, m.State(), readAllOn); e.Verdict == response.VerdictRefused {
 		t.Errorf("the call is %s", describeCall(e))
+	}
+}
+
+// TestStrangerWithClientAccount checks that an app that is no client is judged by the account that its pods really have.
+func TestStrangerWithClientAccount(t *testing.T) {
+	for account, want := range map[string]response.Verdict{"batch": response.VerdictRefused, "default": response.VerdictRefused, "client": response.VerdictAllowed} {
+		m, cluster := newStore(t, func(i *intents) {
+			i.group.Placements = append(i.group.Placements, intent.Placement{App: "batch", Clusters: fleettest.ClusterRefs(1)})
+			i.group.ServiceAccounts["batch"], i.group.AppLabels = "batch", map[string]map[string]string{"batch": {"app": "batch"}}
+		}), fleettest.ClusterPath(1)
+		facts := healthyFacts(m.State(), cluster)
+		facts.Kubernetes.Workloads[0].Pods[0].ServiceAccount = account
+		acknowledge(t, m, report(cluster, facts, fleettest.Epoch)...)
+
+		if e := explainRequest(t, m.State(), "batch", "GET", readAllOn); e.Verdict != want {
+			t.Errorf("with the account %s, the call is %s", account, describeCall(e))
+		}
 	}
 }

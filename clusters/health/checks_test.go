@@ -296,7 +296,7 @@ func TestFindings(t *testing.T) {
 		}
 
 		if m.Run(rules.Command{Kind: rules.Transact, Ops: []intent.Op{onlyGET}}) == nil {
-			if e := explainMethod(t, m.State(), "DELETE", readAllOn); e.Verdict != response.VerdictRefused {
+			if e := explainRequest(t, m.State(), "client", "DELETE", readAllOn); e.Verdict != response.VerdictRefused {
 				fmt.Fprintf(&calls, "a forbidden call is %s: %s\n", e.Verdict, e.Cause)
 			}
 		}

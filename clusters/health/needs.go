@@ -60,6 +60,9 @@ type workload struct {
 	account  string          // "" if any will do
 	isInMesh bool
 
+	// hasNoCalls is true for an app that no intent allows anything. Only its identity matters.
+	hasNoCalls bool
+
 	gateway *intent.Gateway
 
 	// These describe a service.
@@ -218,6 +221,11 @@ func newApp(st *state.State, group *intent.Object, name string) *app {
 			a.viaGateway[intent.Egress] = append(a.viaGateway[intent.Egress], o.Path)
 		}
 		a.addCaller(o.Path, workload{Workload: intent.Workload{Namespace: st.Namespace(o.Path), Selector: st.AppLabels(group.Path, name)}, project: group.Path.Project(), isInMesh: true})
+	}
+
+	if account := group.GroupSpec().ServiceAccounts[name]; len(a.workloads) == 0 && account != "" {
+		pods := intent.Workload{Namespace: st.Namespace(group.Path), Selector: st.AppLabels(group.Path, name)}
+		a.addCaller(group.Path, workload{Workload: pods, project: group.Path.Project(), account: account, hasNoCalls: true})
 	}
 	return a
 }

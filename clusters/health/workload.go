@@ -1,6 +1,7 @@
 package health
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -26,6 +27,10 @@ func unreadyLevel(f *intent.WorkloadFacts) response.Level {
 
 // checkWorkload checks the pods of a service or a client, and the Service of the former.
 func (e *checks) checkWorkload(w *workload, plane intent.DataPlane) {
+	if w.hasNoCalls {
+		e.checkAccounts(w, cmp.Or(e.workloads[w.Workload], &intent.WorkloadFacts{}).Pods)
+		return
+	}
 	f := e.factsOf(w)
 	if f == nil {
 		return
@@ -104,6 +109,9 @@ func (e *checks) checkAccounts(w *workload, pods []intent.PodFacts) {
 	level, source, effect := response.LevelError, "the client's serviceAccount", "their calls get 403"
 	if w.Service != "" {
 		level, source, effect = errorIf(len(e.callers.clusters) > 0), "the app's serviceAccount in its group", "callers on other clusters refuse them"
+	}
+	if w.hasNoCalls {
+		level, source, effect = response.LevelWarning, "the app's serviceAccount in its group", "they have the access of that other account"
 	}
 	f := e.add(level, checkServiceAccount, w, "Set serviceAccountName in the pods, or correct "+source+".",
 		"Pods with the label %s run as %s, and the intent says %s, so %s.", describePods(w.Workload), pods[i].ServiceAccount, w.account, effect)
