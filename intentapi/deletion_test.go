@@ -66,7 +66,7 @@ func TestDeletionStatus(t *testing.T) {
 		want           []string
 	}{
 		"an access point":             {accessPath, accessPath, []string{server1}},
-		"a client":                    {clientPath, clientPath, []string{server1, caller}},
+		"a client":                    {clientPath, clientPath, []string{server1}},
 		"a routing rule":              {rule, rule, []string{server1, caller}},
 		"an inbound":                  {servicePath, servicePath, []string{server1, caller}},
 		"an outbound":                 {external, external, []string{caller}},
@@ -74,7 +74,7 @@ func TestDeletionStatus(t *testing.T) {
 		"a traffic group":             {tgPath, tgPath, []string{server1, caller}},
 		"a group":                     {groupPath, groupPath, []string{server1, caller}},
 		"a project":                   {groupPath, "/v2/projects/shop", []string{server1, caller}},
-		"a client of a deleted group": {groupPath, clientPath, []string{server1, caller}},
+		"a client of a deleted group": {groupPath, clientPath, []string{server1}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -159,10 +159,10 @@ func TestUnknownDeletion(t *testing.T) {
 	backup := s.must(200, "GET", "/v2/backup", "").body
 	s.must(201, "PUT", servicesPath+"/more", strings.NewReplacer("basket\"}", "more\"}", "8080", "8081").Replace(serviceBody))
 	s.must(200, "POST", s.restorePath()+"&confirm=true", backup, "Content-Type: application/octet-stream")
-	s.must(204, "DELETE", clientPath, "")
-	diff(t, "after a restore", map[string]string{"acme/edge-2": "Disconnected"}, s.states(clientPath))
+	s.must(204, "DELETE", servicePath+"?cascade=true", "")
+	diff(t, "after a restore", map[string]string{"acme/edge-1": "Disconnected", "acme/edge-2": "Disconnected"}, s.states(servicePath))
 	s.visit("edge-1", "edge-2")
-	diff(t, "when they have returned", map[string]string{}, s.states(clientPath))
+	diff(t, "when they have returned", map[string]string{}, s.states(servicePath))
 
 	other := startWithHistoryGap(t, backup)
 	other.must(204, "DELETE", clientPath, "")

@@ -215,7 +215,7 @@ func TestFailuresCountForTheirOwnProject(t *testing.T) {
 		{madeUp, "InSync"},
 		{failed(response.ObjectRef{Kind: "Secret", Name: "*"}), "InSync"},
 		{strings.Repeat(ofShop+",", 30) + ofShop, "InSync"},
-		{strings.Repeat(madeUp+",", 30) + madeUp, "Pending the installer could not apply more objects than before, and the report names only some of them"},
+		{strings.Repeat(madeUp+",", 30) + madeUp, "Pending the installer could not apply more objects than the report names"},
 		{ofShop + "," + failed(added), rejection + "AuthorizationPolicy bank/" + added.Name + ": no"},
 		{failed(deleted), rejection + "an object of another intent: see the cluster's status"},
 		{failed(policyOf(groupOf("bank", "kept"))), rejection + "an object of another intent: see the cluster's status"},

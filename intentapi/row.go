@@ -135,15 +135,26 @@ func (b *rowBuilder) addMetadata(o *intent.Object) {
 }
 
 func (b *rowBuilder) addIntentState(p intent.Path) {
-	s := b.deliveryStates().Intent(b.Context, p)
-	switch b.row.State = s.Worst; s.Total {
-	case 0:
-		b.add("State", "on no cluster")
-	case s.InWorst:
-		b.add("State", string(s.Worst))
-	default:
-		b.add("State", fmt.Sprintf("%s on %d of %d", s.Worst, s.InWorst, s.Total))
+	syncs, healths := b.deliveryStates().Intent(b.Context, p)
+	worst, sync := describeWorst(syncs, delivery.IntentStates)
+	_, health := describeWorst(healths, response.HealthStates)
+	b.row.State = worst
+	b.add("Sync", cmp.Or(sync, "on no cluster"))
+	b.add("Health", health)
+}
+
+// describeWorst returns the first of some states that any cluster has, and a text that says how many have it.
+func describeWorst(tally delivery.Tally, states []response.State) (worst response.State, text string) {
+	total := 0
+	for _, s := range states {
+		if tally[s] > 0 {
+			worst, total = cmp.Or(worst, s), total+tally[s]
+		}
 	}
+	if tally[worst] == total {
+		return worst, string(worst)
+	}
+	return worst, fmt.Sprintf("%s on %d of %d", worst, tally[worst], total)
 }
 
 func (b *rowBuilder) addService(o *intent.Object, spec *intent.ServiceSpec) {
@@ -265,7 +276,8 @@ func (b *rowBuilder) addCluster(o *intent.Object, spec *intent.ClusterSpec) {
 		gateways = append(gateways, strings.Join(append([]string{string(g.Role)}, g.Addresses...), " "))
 	}
 	b.row.State = status.Sync.State
-	b.add("State", string(status.Sync.State))
+	b.add("Sync", string(status.Sync.State))
+	b.add("Health", string(status.Health.State))
 	b.add("Region", spec.Region)
 	b.add("Labels", describeLabels(o.Metadata.Labels)...)
 	b.addWide("Zone", spec.Zone)

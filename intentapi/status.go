@@ -63,10 +63,9 @@ func getClusterStatus(r *request, p intent.Path) (*rest.Response, error) {
 // getIntentStatus returns the delivery of an intent or a project to each cluster, or that of its
 // deletion. With wait=true it first waits until the status is final, but at most for HoldTimeout.
 func getIntentStatus(r *request, p intent.Path, wait bool) (*rest.Response, error) {
-	since := r.State.Revision()
-	status, err := r.intentStatus(p, since)
+	status, err := r.intentStatus(p)
 	if err == nil && wait && !status.IsFinal() {
-		status, err = r.waitForDelivery(p, since)
+		status, err = r.waitForDelivery(p)
 	}
 	if err != nil {
 		return nil, err
@@ -83,7 +82,7 @@ const deliveryCheckInterval = 500 * time.Millisecond
 const deliveryPause, maxDeliveryPause = 10, 3 * time.Second
 
 // waitForDelivery returns the status of an intent when it is final, or after HoldTimeout.
-func (r *request) waitForDelivery(p intent.Path, since intent.Revision) (*response.IntentStatus, error) {
+func (r *request) waitForDelivery(p intent.Path) (*response.IntentStatus, error) {
 	release, err := r.AddWatcher()
 	if err != nil {
 		return nil, err
@@ -107,18 +106,17 @@ func (r *request) waitForDelivery(p intent.Path, since intent.Revision) (*respon
 			return nil, err
 		}
 		start := time.Now()
-		if status, err := r.intentStatus(p, since); err != nil || isLast || status.IsFinal() {
+		if status, err := r.intentStatus(p); err != nil || isLast || status.IsFinal() {
 			return status, err
 		}
 		check.Reset(min(max(deliveryCheckInterval, deliveryPause*time.Since(start)), maxDeliveryPause))
 	}
 }
 
-// intentStatus returns the delivery of an intent to each cluster now. since is the revision at
-// which the request began.
-func (r *request) intentStatus(p intent.Path, since intent.Revision) (*response.IntentStatus, error) {
+// intentStatus returns the delivery of an intent to each cluster now.
+func (r *request) intentStatus(p intent.Path) (*response.IntentStatus, error) {
 	if !hasIntent(r.State, p) {
-		return r.deletionStatus(p, since)
+		return r.deletionStatus(p)
 	}
 	object := cmp.Or(r.State.Get(p), &intent.Object{}) // a project has none
 	warnings, err := lint.Warnings(r.Context, r.State, p)
@@ -130,7 +128,7 @@ func (r *request) intentStatus(p intent.Path, since intent.Revision) (*response.
 	for _, o := range rolloutsWithin(r.State, p) {
 		out.Warnings = append(out.Warnings, response.IntentProblem{Intent: p, Message: "rollout " + o.Path.Name() + " changes it: the configuration of some clusters differs from the stored one"})
 	}
-	out.Clusters, out.ClusterGroups, out.SilentMembers = r.Delivery.Intent(r.Context, r.State, p, 0, since, r.CanRead)
+	out.Clusters, out.ClusterGroups, out.SilentMembers = r.Delivery.Intent(r.Context, r.State, p, 0, r.CanRead)
 	out.DNSNames = r.dnsNames(r.servicesAt(p))
 	if p.Kind() == intent.KindService {
 		for _, other := range r.State.IntentsOfService(object) {

@@ -253,7 +253,7 @@ func TestAgentReports(t *testing.T) {
 	diff(t, "held back", "the update deletes 30 of 40 objects", got["heldBack"])
 	diff(t, "fleet", "Rejected the agent keeps an older configuration: the update deletes 30 of 40 objects", fleet())
 	status := s.must(200, "GET", shortPath("status", servicePath), "").member(t, "clusters").([]any)[0].(map[string]any)
-	diff(t, "intent with an unused object", []any{"Rejected", "PeerAuthentication " + first.FullName() + ": istiod has another one"}, []any{syncOf(status)["state"], syncOf(status)["message"]})
+	diff(t, "intent with an unused object", []any{"Rejected", "istiod does not use PeerAuthentication " + first.FullName() + ": istiod has another one"}, []any{syncOf(status)["state"], syncOf(status)["message"]})
 	metrics := s.must(200, "GET", "/metrics", "").body
 	for _, line := range []string{"meshwright_fleet_unused_objects 2", "meshwright_fleet_held_back_clusters 1"} {
 		if !strings.Contains(metrics, line+"\n") {

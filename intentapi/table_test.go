@@ -67,9 +67,16 @@ func TestTablePages(t *testing.T) {
 	}
 }
 
-// TestTablePageEndsEarly lists more pairs of clients and clusters than one request may examine.
+// TestTablePageEndsEarly lists more pairs of clients and different clusters than one request may examine.
 func TestTablePageEndsEarly(t *testing.T) {
 	s := startChain(t, fleettest.Chain{Shops: 600})
+	diff(t, "pages with equal shops", 1, len(s.tablePages("clients")))
+	for i := range 600 {
+		const typeName = "security.istio.io/AuthorizationPolicy"
+		c := s.tracker.Connect(fleettest.ShopPath(i), response.Peer{Protocol: "sotw"})
+		c.Sent(typeName, "bad", 0)
+		c.Rejected(typeName, "bad", fmt.Sprint("error ", i))
+	}
 	pages, rows := s.tablePages("clients"), 0
 	for _, page := range pages {
 		rows += len(page.Rows)
@@ -99,7 +106,7 @@ func TestTableStates(t *testing.T) {
 	s.fleet()
 	check := func(when, wantService string) {
 		t.Helper()
-		diff(t, when, []string{wantService}, s.column("services", "State"))
+		diff(t, when, []string{wantService}, s.column("services", "Sync"))
 		for _, kind := range []intent.Kind{intent.KindProject, intent.KindGroup, intent.KindTrafficGroup, intent.KindService, intent.KindClient, intent.KindAccessPoint} {
 			row := s.tablePages(document.NounOf(kind).Plural)[0].Rows[0]
 			deliveries, inState := s.intentStatus(string(row.Path)).Clusters, 0
@@ -114,17 +121,18 @@ func TestTableStates(t *testing.T) {
 			if inState < len(deliveries) {
 				want += fmt.Sprintf(" on %d of %d", inState, len(deliveries))
 			}
-			diff(t, when+": "+string(kind), []string{want}, s.column(document.NounOf(kind).Plural, "State"))
+			diff(t, when+": "+string(kind), []string{want}, s.column(document.NounOf(kind).Plural, "Sync"))
 		}
 	}
 	check("before any cluster has connected", "Pending")
-	diff(t, "the clusters", []string{"NeverSeen", "NeverSeen"}, s.column("clusters", "State"))
+	diff(t, "the clusters", []string{"NeverSeen", "NeverSeen"}, s.column("clusters", "Sync"))
+	diff(t, "health without agents", []string{"Unknown", "Unknown", "Unknown"}, append(s.column("clusters", "Health"), s.column("services", "Health")...))
 	first := s.connect("edge-1", "sotw")
 	s.confirmAll(first, "edge-1")
 	check("when one has confirmed", "Pending on 1 of 2")
 	s.visit("edge-2")
 	check("when the other has confirmed and left", "InSync")
-	diff(t, "the clusters then", []string{"InSync", "Disconnected"}, s.column("clusters", "State"))
+	diff(t, "the clusters then", []string{"InSync", "Disconnected"}, s.column("clusters", "Sync"))
 
 	// The absent cluster keeps the objects of an app that has moved away.
 	s.must(200, "PUT", groupPath+"?confirm=true", `{"metadata":{"name":"production"},"spec":{"namespace":"shop","serviceAccounts":{"web":"web"},"placements":[
@@ -136,7 +144,7 @@ func TestTableStates(t *testing.T) {
 
 	s.must(200, "PUT", groupPath+"?confirm=true", `{"metadata":{"name":"production"},"spec":{"namespace":"shop"}}`)
 	s.confirmAll(first, "edge-1")
-	diff(t, "without placements", []any{[]string{"on no cluster"}, response.State("")}, []any{s.column("services", "State"), s.tablePages("services")[0].Rows[0].State})
+	diff(t, "without placements", []any{[]string{"on no cluster"}, response.State("")}, []any{s.column("services", "Sync"), s.tablePages("services")[0].Rows[0].State})
 }
 
 // TestTableBuildsServiceOnce checks that the row of a client costs much less than the configuration of its service.

@@ -115,7 +115,7 @@ func (e *evidence) hasCurrentXDS() bool {
 	if e.xds.Connectivity == response.NeverSeen || slices.ContainsFunc(e.xds.Types, isLagging) {
 		return false
 	}
-	return !e.isViaAgent() || e.isAgentReportCurrent() && e.agent.IsExact()
+	return !e.isViaAgent() || e.isReportCurrent && e.agent.IsExact()
 }
 
 // acknowledgedRevision is [Observer.Acknowledged] for one cluster.

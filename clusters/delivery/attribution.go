@@ -14,22 +14,23 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// Attribution decides which complaints of a cluster are about a rollout. All projects share a cluster's
+// attribution decides which complaints of a cluster are about a rollout. All projects share a cluster's
 // reports, and the objects of one must neither fail nor delay the rollout of another.
-type Attribution struct {
-	State   *state.State
-	Rollout *intent.Object
+type attribution struct {
+	state   *state.State
+	rollout *intent.Object
+	known   intent.Failures // from before the rollout
 
 	// These are called only if the cluster complains or lags.
-	Snapshot func() *snapshot.Snapshot          // returns the cluster's current objects
-	Changed  func() map[response.ObjectRef]bool // returns the objects that the rollout changes there
+	snapshot func() *snapshot.Snapshot          // returns the cluster's current objects
+	changed  func() map[response.ObjectRef]bool // returns the objects that the rollout changes there
 }
 
-func (a *Attribution) spec() *intent.RolloutSpec { return a.Rollout.RolloutSpec() }
+func (a *attribution) spec() *intent.RolloutSpec { return a.rollout.RolloutSpec() }
 
 // changesKind reports whether the rollout changes any object of a kind.
-func (a *Attribution) changesKind(kind string) bool {
-	for ref := range a.Changed() {
+func (a *attribution) changesKind(kind string) bool {
+	for ref := range a.changed() {
 		if ref.Kind == kind {
 			return true
 		}
@@ -39,12 +40,15 @@ func (a *Attribution) changesKind(kind string) bool {
 
 // includes reports whether a failed object counts against the rollout: it comes from the rollout's
 // projects alone, or the rollout changes it and no other project is responsible for it.
-func (a *Attribution) includes(f intent.FailedObject) bool {
+func (a *attribution) includes(f intent.FailedObject) bool {
+	if slices.Contains(a.known.Objects, f) {
+		return false
+	}
 	if f.Name == "*" { // the failure is about a kind, or about the whole bundle
 		return f.Kind == intent.BundleKind || a.changesKind(f.Kind)
 	}
 	hasOwn, others := false, []intent.Path(nil)
-	for _, origin := range originsOf(a.Snapshot(), f) {
+	for _, origin := range originsOf(a.snapshot(), f) {
 		switch project := origin.Project(); {
 		case project == "":
 		case a.spec().HasProject(project):
@@ -58,29 +62,32 @@ func (a *Attribution) includes(f intent.FailedObject) bool {
 	}
 	// The record of a cluster shapes the objects of all projects.
 	isResponsible := hasOwn || len(others) == 0 || a.spec().HasProject("") && !slices.ContainsFunc(others, a.isNewOfTenant)
-	return isResponsible && a.Changed()[response.ObjectRef{Kind: f.Kind, Namespace: f.Namespace, Name: f.Name}]
+	return isResponsible && a.changed()[response.ObjectRef{Kind: f.Kind, Namespace: f.Namespace, Name: f.Name}]
 }
 
 // isNewOfTenant reports whether a tenant may have changed an intent since the start of the rollout.
-func (a *Attribution) isNewOfTenant(origin intent.Path) bool {
-	o := a.State.Get(origin)
-	return a.State.Project(origin) != nil && (o == nil || o.Revision() > intent.RolloutStart(a.Rollout.Path) || len(a.State.RolloutsAt(origin)) > 0)
+func (a *attribution) isNewOfTenant(origin intent.Path) bool {
+	o := a.state.Get(origin)
+	return a.state.Project(origin) != nil && (o == nil || o.Revision() > intent.RolloutStart(a.rollout.Path) || len(a.state.RolloutsAt(origin)) > 0)
 }
 
 // mayBeOmitted reports whether a report that names only some of its failures may omit one of the rollout.
 // Projects take turns in it, see [resource.TakeTurns], so it has all failures of a project that has missed a turn.
-func (a *Attribution) mayBeOmitted(named []intent.FailedObject) bool {
+func (a *attribution) mayBeOmitted(total int, named []intent.FailedObject) bool {
+	if total <= a.known.Count {
+		return false
+	}
 	counts, turns := map[intent.Path]int{}, 0
 	for _, f := range named {
 		var project intent.Path
-		if o := objectOf(a.Snapshot(), f); o != nil {
+		if o := objectOf(a.snapshot(), f); o != nil {
 			project = resource.ProjectOf(o.Annotations)
 		}
 		counts[project]++
 		turns = max(turns, counts[project])
 	}
 	for project, count := range counts {
-		if count >= turns-1 && (project == "" || a.spec().HasProject(project) || a.spec().HasProject("") && a.State.Project(project) == nil) {
+		if count >= turns-1 && (project == "" || a.spec().HasProject(project) || a.spec().HasProject("") && a.state.Project(project) == nil) {
 			return true
 		}
 	}
@@ -88,9 +95,9 @@ func (a *Attribution) mayBeOmitted(named []intent.FailedObject) bool {
 }
 
 // canName reports whether the rollout's status may name an object. Its readers may read the groups that it changes.
-func (a *Attribution) canName(f intent.FailedObject) bool {
-	return !slices.ContainsFunc(originsOf(a.Snapshot(), f), func(origin intent.Path) bool {
-		return origin.Group() == "" || !slices.Contains(a.State.RolloutsAt(origin), a.Rollout)
+func (a *attribution) canName(f intent.FailedObject) bool {
+	return !slices.ContainsFunc(originsOf(a.snapshot(), f), func(origin intent.Path) bool {
+		return origin.Group() == "" || !slices.Contains(a.state.RolloutsAt(origin), a.rollout)
 	})
 }
 

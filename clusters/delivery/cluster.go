@@ -1,7 +1,9 @@
 package delivery
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -79,7 +81,7 @@ func (e *evidence) status(problems int) response.ClusterStatus {
 		out.Types = []response.TypeStatus{}
 		return out
 	}
-	out.Sync.State, out.Sync.Message = e.clusterState(out.Lag, problems)
+	out.Sync = e.clusterSync(problems)
 	if e.installer != nil {
 		out.Installer = &e.installer.InstallerStatus
 	}
@@ -135,4 +137,102 @@ func (e *evidence) dataPlaneWarnings() (out []plan.Problem) {
 		warn("ztunnel runs there, and the intents say that all their apps have sidecars: set dataPlane for those that don't, or nothing protects them")
 	}
 	return out
+}
+
+// clusterSync returns the sync condition of a cluster that has a number of generation problems. The
+// message names every reason, so that the worst one does not hide the others.
+func (e *evidence) clusterSync(problems int) response.Condition {
+	var found obstacles
+	isPresent := e.xds.Connectivity == response.Connected || e.hasOnlyInstaller()
+	if isPresent {
+		found = e.sync(e.wholeScope())
+	}
+	found.add(response.StateInSync, cmp.Or(e.explainRefusal(), e.explainRefusedConnection()))
+	if problems == 1 {
+		found.add(response.StateIncomplete, "it has 1 generation problem")
+	} else if problems > 1 {
+		found.add(response.StateIncomplete, fmt.Sprintf("it has %d generation problems", problems))
+	}
+
+	worst := response.StateInSync
+	var reasons []string
+	for _, c := range found {
+		if c.State == response.StateSent {
+			c.State = response.StatePending
+		}
+		if c.Message != "" && (c.State != response.StateRejected || worst != c.State) { // one rejection often causes others
+			reasons = append(reasons, c.Message)
+		}
+		if slices.Index(response.ClusterStates, c.State) < slices.Index(response.ClusterStates, worst) {
+			worst = c.State
+		}
+	}
+	if !isPresent {
+		worst = response.State(e.xds.Connectivity)
+	}
+	return response.Condition{State: worst, Message: strings.Join(reasons, "; ")}
+}
+
+// wholeScope asks for exactly the current configuration.
+func (e *evidence) wholeScope() scope {
+	s := scope{isWhole: true}
+	if e.usesXDS() {
+		s.overXDS = resource.XDSTypes
+	}
+	if e.installer != nil || e.summary.NeedsInstaller() || e.summary.HasAmbientPods() {
+		s.inBundle = resource.Types[:]
+	}
+	return s
+}
+
+// typeState returns the state of one resource type of the cluster.
+func (e *evidence) typeState(t response.TypeStatus) response.State {
+	if t.Rejected != nil {
+		return response.StateRejected
+	}
+	s := scope{overXDS: slices.DeleteFunc(slices.Clone(resource.XDSTypes), func(other *resource.Type) bool { return other.GroupKind() != t.Type })}
+	if t.Acknowledged != nil && !isLagging(t) {
+		s.since = t.Acknowledged.Revision
+	}
+	return e.sync(s).worst().State
+}
+
+// hasOnlyInstaller reports whether the cluster takes only bundles, and so never connects. Its installer
+// speaks for it, unless the installer leaves some objects to an istiod.
+func (e *evidence) hasOnlyInstaller() bool {
+	return e.xds.Connectivity == response.NeverSeen && e.installer != nil && (e.installer.State != response.StateInSync || e.installer.hasAll)
+}
+
+// explainRefusedConnection describes the most relevant refusal, or returns "". It omits the time and
+// the address, because the fleet's status groups clusters by their message.
+func (e *evidence) explainRefusedConnection() string {
+	switch {
+	case len(e.xds.Refusals) == 0:
+		return ""
+	case e.xds.Refusals[0].Verified:
+		return "the hub refused its connection: " + e.xds.Refusals[0].Reason
+	}
+	return "the hub refused an unverified client that claimed to be this cluster: " + e.xds.Refusals[0].Reason
+}
+
+// lag counts the types whose current version the cluster has not confirmed. The bundle counts as
+// one type.
+func (e *evidence) lag() (lag response.Lag) {
+	add := func(since intent.Revision) {
+		lag.Types++
+		lag.OldestRevision = min(cmp.Or(lag.OldestRevision, since), since)
+	}
+	for _, t := range e.xds.Types {
+		switch {
+		case !isLagging(t) || e.summary.Delivery == intent.DeliverBundle:
+		case t.Sent != nil && t.Sent.Version == t.Wanted:
+			add(t.Sent.Revision)
+		default:
+			add(e.summary.Revision)
+		}
+	}
+	if e.installer != nil && e.installer.State != response.StateInSync || e.installer == nil && e.summary.HasAmbientPods() {
+		add(cmp.Or(lag.OldestRevision, e.summary.Revision))
+	}
+	return lag
 }

@@ -37,7 +37,7 @@ func TestClusterStates(t *testing.T) {
 	changed := func(r *rig) {
 		c := agent(r)
 		r.agentReports(used)
-		r.setPort(8081)
+		r.allow("PUT")
 		r.acknowledgeAll(c, c0)
 	}
 	withoutGateway := func(r *rig) { // the client on c0 can't reach its service
@@ -71,8 +71,8 @@ func TestClusterStates(t *testing.T) {
 		"a change that is undone before it is reported": {func(r *rig) {
 			c := agent(r)
 			r.agentReports(used)
-			for _, port := range []int{8081, 8080} {
-				r.setPort(port)
+			for _, method := range []string{"PUT", "GET"} {
+				r.allow(method)
 				r.acknowledgeAll(c, c0)
 			}
 		}, 0, "Pending " + awaited, "Sent"},
@@ -139,7 +139,7 @@ func TestClusterStates(t *testing.T) {
 func TestTypeStateBehindAgent(t *testing.T) {
 	r := newRig(t)
 	r.acknowledgeAll(r.connect(c0, clusters.AgentProtocol), c0)
-	r.setPort(8081)
+	r.allow("PUT")
 	if status, _ := json.Marshal(r.status()); strings.Contains(string(status), `"InSync"`) {
 		t.Errorf("a type is in sync, and the agent has never reported: %s", status)
 	}

@@ -1,9 +1,14 @@
 package delivery
 
 import (
+	"cmp"
+	"slices"
+
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot"
+	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
 // history builds the configuration that clusters got at earlier revisions. It serves one request,
@@ -14,13 +19,16 @@ type history struct {
 	path     intent.Path // only the objects of this intent are built; "" for all
 	states   map[intent.Revision]*state.State
 	builders map[intent.Revision]func(cluster intent.Path) *snapshot.Snapshot
+	built    map[snapshotKey]*snapshot.Snapshot
+}
+
+type snapshotKey struct {
+	revision intent.Revision
+	cluster  intent.Path
 }
 
 func (o *Observer) newHistory(st *state.State, p intent.Path) *history {
-	return &history{
-		cache: o.Snapshots, current: st, path: p,
-		states: map[intent.Revision]*state.State{st.Revision(): st}, builders: map[intent.Revision]func(intent.Path) *snapshot.Snapshot{},
-	}
+	return (&history{cache: o.Snapshots, current: st, states: map[intent.Revision]*state.State{st.Revision(): st}}).of(p)
 }
 
 // stateAt returns the State of a revision. It goes back from the nearest later one that it has.
@@ -43,5 +51,54 @@ func (h *history) snapshotAt(revision intent.Revision, cluster intent.Path) *sna
 	if h.builders[revision] == nil {
 		h.builders[revision] = h.cache.Builder(h.stateAt(revision), h.path)
 	}
-	return h.builders[revision](cluster)
+	key := snapshotKey{revision, cluster}
+	if h.built[key] == nil {
+		if len(h.built) == maxBuilt {
+			clear(h.built)
+		}
+		h.built[key] = h.builders[revision](cluster)
+	}
+	return h.built[key]
+}
+
+// maxBuilt limits the memory for fleets in which each cluster has its own objects.
+const maxBuilt = 64
+
+// of returns the history of one intent, which shares the States of h.
+func (h *history) of(p intent.Path) *history {
+	return &history{
+		cache: h.cache, current: h.current, path: p, states: h.states,
+		builders: map[intent.Revision]func(intent.Path) *snapshot.Snapshot{}, built: map[snapshotKey]*snapshot.Snapshot{},
+	}
+}
+
+// rewritesOf returns the revisions after since that wrote something which was written again later, the newest
+// first. It considers an intent with its parts, its parents and its rollouts, and the records of some clusters.
+func (h *history) rewritesOf(p intent.Path, clusters []intent.Path, since intent.Revision) (revisions []intent.Revision) {
+	isRelated := func(op intent.Op) bool {
+		_, isMember := slices.BinarySearch(clusters, op.Path)
+		return isMember || op.Path.IsWithin(p) || p.IsWithin(op.Path)
+	}
+	isWrittenLater := map[intent.Path]bool{}
+	for e := range h.current.History() {
+		if e.Revision <= since {
+			break
+		}
+		rollout, isRollout := cmp.Or(e.Before, &intent.Object{}).Spec.(*intent.RolloutSpec)
+		if isWrittenLater[e.Path] {
+			revisions = append(revisions, e.Revision)
+		} else if isRelated(intent.Op{Path: e.Path}) || isRollout && slices.ContainsFunc(rollout.Ops, isRelated) {
+			isWrittenLater[e.Path] = true
+		}
+	}
+	return slices.Compact(revisions)
+}
+
+// hasInstalled reports whether the bundle that a cluster's installer has last applied included a type.
+func (h *history) hasInstalled(e *evidence, t *resource.Type) bool {
+	if e.installer == nil || e.installer.State != response.StatePending || !t.IsXDS() {
+		return e.installer != nil
+	}
+	then := h.snapshotAt(e.installer.Revision, e.summary.Cluster)
+	return then != nil && (then.Summary().NeedsBundle(t) || newInstallerReport(e.state, then.Summary()).hasAll)
 }

@@ -1,8 +1,6 @@
 package delivery
 
 import (
-	"fmt"
-
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/state"
@@ -49,28 +47,6 @@ func findChannel(hash string, summary *snapshot.Summary) (channel intent.Deliver
 	}
 	return "", false
 }
-
-// objectState returns the state of one object according to the report, which may be nil, and the
-// reason for it.
-func (i *installerReport) objectState(o *resource.Resource, needsBundle bool) (response.State, string) {
-	if i != nil && i.Error != "" && needsBundle {
-		return response.StatePending, i.explainError()
-	}
-	if i == nil || i.State == response.StatePending || !needsBundle && !i.hasAll {
-		return response.StatePending, ""
-	}
-	for _, f := range i.Objects {
-		if f.Kind == o.Type.Kind && (f.Name == "*" || f.Namespace == o.Namespace && f.Name == o.Name) {
-			return response.StateRejected, "the installer could not apply " + f.Kind + " " + o.FullName() + ": " + f.Message
-		}
-	}
-	if i.Failed > len(i.Objects) {
-		return response.StatePending, fmt.Sprintf("the installer could not apply %d objects, of which the store knows only the first %d", i.Failed, len(i.Objects))
-	}
-	return response.StateInSync, ""
-}
-
-func (i *installerReport) explainError() string { return "the agent can't apply objects: " + i.Error }
 
 // explainMissingInstaller says why nothing is known of the objects that only the bundle delivers.
 func (e *evidence) explainMissingInstaller() string {

@@ -139,6 +139,9 @@ type evidence struct {
 	lagging   []response.ConnectionStatus // of the istiods that lack a wanted version
 	installer *installerReport            // nil: none has reported
 	agent     *agentReport                // nil: none has reported
+
+	isReportCurrent bool            // the agent's report is about the current configuration
+	istiodRevision  intent.Revision // the oldest configuration that an istiod may have; 0 if unknown
 }
 
 func (v *view) evidence(summary *snapshot.Summary) *evidence {
@@ -149,6 +152,11 @@ func (v *view) evidence(summary *snapshot.Summary) *evidence {
 	e := &evidence{
 		state: v.state, now: v.now, summary: summary, xds: xds, lagging: lagging,
 		installer: newInstallerReport(v.state, summary), agent: newAgentReport(v.state, summary.Cluster),
+	}
+	e.isReportCurrent = e.agent != nil && e.agent.hash == summary.XDSHash() && !e.mayHaveChangedSinceReport()
+	e.istiodRevision = e.xdsRevision()
+	if e.agent != nil && e.isViaAgent() && len(lagging) == 0 { // its report names the exceptions
+		e.istiodRevision = e.agent.Revision
 	}
 	if e.hasOnlyInstaller() { // it needs no connection, and anybody can dial its name
 		e.xds.Refusals = slices.DeleteFunc(e.xds.Refusals, func(r response.Refusal) bool { return !r.Verified })

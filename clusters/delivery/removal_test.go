@@ -1,10 +1,12 @@
 package delivery
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/clusters"
+	"github.com/meshwright/meshwright/clusters/health"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/snapshot/bundle"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -98,4 +100,61 @@ func TestDeletionOfSecondClient(t *testing.T) {
 	r.visit(c0, fleettest.ClusterPath(1))
 	r.MustApply(t, fleettest.RemoveOp(second))
 	expect(t, "in force", map[string]string{"edge/c0": "Disconnected AuthorizationPolicy"}, r.inForce(second))
+}
+
+// TestRevocationWithOfflineCaller checks that only the cluster of the service has to confirm a revocation.
+func TestRevocationWithOfflineCaller(t *testing.T) {
+	for _, isOpen := range []bool{false, true} {
+		r := newRig(t)
+		client, service := map[string]string{}, map[string]string{"edge/c0": "InSync"}
+		if isOpen { // the service refuses nobody, so the caller's routes still work
+			spec := fleettest.ServiceSpec(0)
+			spec.Authorization = intent.AuthorizeOpen
+			r.MustApply(t, fleettest.RemoveOp(accessPath), fleettest.PutOp(t, servicePath, spec))
+			client["edge/c1"], service["edge/c1"] = "Disconnected", "Disconnected"
+		}
+		r.visit(c0, fleettest.ClusterPath(1))
+		r.MustApply(t, fleettest.RemoveOp(clientPath))
+		if !isOpen {
+			expect(t, "before the confirmation", map[string]string{"edge/c0": "Disconnected"}, r.states(clientPath))
+		}
+		r.visit(c0)
+		expect(t, "the client", client, r.states(clientPath))
+		expect(t, "the service", service, r.states(servicePath))
+	}
+}
+
+// TestRevocationAwaitsProxies checks that a revocation needs facts from after it, in which the service's proxies are current.
+func TestRevocationAwaitsProxies(t *testing.T) {
+	r := newRig(t)
+	agent := r.connect(c0, clusters.AgentProtocol)
+	report := func(proxies ...intent.ProxyProblem) {
+		k := &intent.KubernetesFacts{}
+		for _, w := range health.Workloads(r.State(), c0) {
+			f := intent.WorkloadFacts{Workload: w, HasReadyPod: true, Pods: []intent.PodFacts{{DataPlane: intent.Sidecar}}}
+			if !w.IsGateway {
+				f.Proxies = proxies
+			}
+			k.Workloads = append(k.Workloads, f)
+		}
+		r.tracker.RecordFacts(c0, fmt.Sprint(proxies), &intent.ClusterFacts{Kubernetes: k})
+		r.agentReports(intent.AgentReport{})
+	}
+	conditions := func() (out []string) {
+		for _, d := range r.deliveries(clientPath) {
+			out = append(out, d.Cluster, string(d.Sync.State), string(d.Health.State), d.Health.Reason)
+		}
+		return out
+	}
+	r.acknowledgeAll(agent, c0)
+	report()
+	r.MustApply(t, fleettest.RemoveOp(clientPath))
+	r.acknowledgeAll(agent, c0)
+	expect(t, "the service, with facts from before", map[string]string{"edge/c0": "Sent"}, r.states(servicePath))
+	report(intent.ProxyProblem{Pod: "p", State: intent.ProxyPending})
+	expect(t, "with a pending proxy", []string{"edge/c0", "InSync", "Progressing", "ProxySync"}, conditions())
+	report(intent.ProxyProblem{Pod: "p", State: intent.ProxyAbsent})
+	expect(t, "with an absent proxy", []string{"edge/c0", "InSync", "Degraded", "ProxySync"}, conditions())
+	report()
+	expect(t, "with current proxies and other findings", []string(nil), conditions())
 }

@@ -32,14 +32,16 @@ var (
 // rig observes a service on cluster c0 with a client on c1. Methods that take no cluster are about c0.
 type rig struct {
 	*fleettest.MemoryStore
-	t        *testing.T
+	t        testing.TB
 	tracker  *clusters.Tracker
 	observer *Observer
 	later    time.Duration // how far the observer's clock is ahead
 }
 
-func newRig(t *testing.T) *rig {
-	r := &rig{MemoryStore: fleettest.Fleet(t, 2), t: t}
+func newRig(t *testing.T) *rig { return newRigOf(t, fleettest.Fleet(t, 2)) }
+
+func newRigOf(t testing.TB, store *fleettest.MemoryStore) *rig {
+	r := &rig{MemoryStore: store, t: t}
 	config := snapshot.DefaultConfig()
 	config.Source, config.Logger = r, slog.New(slog.DiscardHandler)
 	r.tracker = clusters.NewTracker(clusters.TrackerConfig{Store: r})
@@ -60,11 +62,8 @@ func expect(t *testing.T, what string, want, got any) {
 
 func (r *rig) put(p intent.Path, spec intent.Spec) { r.MustApply(r.t, fleettest.PutOp(r.t, p, spec)) }
 
-func (r *rig) setPort(port int) {
-	spec := fleettest.ServiceSpec(0)
-	spec.Port = port
-	r.put(servicePath, spec)
-}
+// allow sets the method of the access point, which is GET at first.
+func (r *rig) allow(method string) { r.put(accessPath, fleettest.AccessPointSpec(method)) }
 
 // putNetworkPolicy stores an intent whose object only an installer can deliver.
 func (r *rig) putNetworkPolicy() intent.Path {
@@ -177,7 +176,7 @@ func (r *rig) deliveries(p intent.Path) []response.IntentDelivery {
 	if st.Get(p) == nil {
 		deletedAt = st.LastDeletion(p).Revision
 	}
-	out, _, _ := r.observer.Intent(r.t.Context(), st, p, deletedAt, st.Revision(), func(intent.Path) bool { return true })
+	out, _, _ := r.observer.Intent(r.t.Context(), st, p, deletedAt, func(intent.Path) bool { return true })
 	return out
 }
 

@@ -1,36 +1,36 @@
 package delivery
 
 import (
-	"cmp"
 	"context"
-	"slices"
+	"fmt"
+	"strconv"
+	"sync"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/clusters/health"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot"
-	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/plugin"
 )
 
-// States finds the states of many clusters and intents for one request. It asks the other nodes once, and looks at the
-// objects of an intent only on the clusters that are not in sync as a whole.
+// States finds the conditions of many clusters and intents for one request. It asks the other nodes
+// once, and evaluates each intent once for each class of clusters.
 type States struct {
-	view     *view
-	stored   *storedProgress
-	history  *history
-	failures map[intent.Path]int // of external generators, by cluster
-	canRead  func(intent.Path) bool
-	isInSync map[intent.Path]bool // by cluster
+	view       *view
+	stored     *storedProgress
+	history    *history
+	failures   map[intent.Path]int // of external generators, by cluster
+	canRead    func(intent.Path) bool
+	behind     func() []intent.Path   // clusters that may have objects which no intent generates any more
+	exactSince func() intent.Revision // from which on the history has all intents
 
-	behind      []intent.Path // clusters that may have objects which no intent generates any more
-	knowsBehind bool
+	byCluster map[intent.Path]*class
+	byKey     map[classKey]*class
 
 	// Consecutive parts of one service, such as its clients, share the snapshots of that service.
-	builtIntent intent.Path
-	built       map[intent.Path]*snapshot.Snapshot // by cluster
+	unit *history
 
-	// Deliveries counts the pairs of an intent and an out-of-sync cluster that were examined so far.
+	// Deliveries counts the pairs of an intent and a class whose objects were examined so far.
 	Deliveries int
 }
 
@@ -43,9 +43,20 @@ func (o *Observer) NewStates(ctx context.Context, st *state.State, canRead func(
 			only = append(only, cluster.Path)
 		}
 	}
+	s := o.newStatesWithoutView(st, canRead)
+	s.view, s.failures = o.newView(ctx, st, only...), o.generatorReport(ctx, st, plugin.Query{}).FailureCounts
+	return s
+}
+
+func (o *Observer) newStatesWithoutView(st *state.State, canRead func(intent.Path) bool) *States {
+	stored := o.newStoredProgress(st, o.isBuilt(st.Revision()))
 	return &States{
-		view: o.newView(ctx, st, only...), stored: o.newStoredProgress(st, o.isBuilt(st.Revision())), history: o.newHistory(st, ""),
-		failures: o.generatorReport(ctx, st, plugin.Query{}).FailureCounts, canRead: canRead, isInSync: map[intent.Path]bool{},
+		stored: stored, history: o.newHistory(st, ""), canRead: canRead, behind: sync.OnceValue(stored.behind),
+		byCluster: map[intent.Path]*class{}, byKey: map[classKey]*class{},
+		exactSince: sync.OnceValue(func() intent.Revision {
+			since, _ := st.ExactSince("")
+			return since
+		}),
 	}
 }
 
@@ -58,87 +69,75 @@ func (s *States) Cluster(cluster intent.Path) response.ClusterStatus {
 	return status
 }
 
-// An IntentState sums up the deliveries of [Observer.Intent].
-type IntentState struct {
-	Worst   response.State // "" without clusters
-	InWorst int            // the number of clusters in that state
-	Total   int
+// A Tally counts the clusters in each state.
+type Tally map[response.State]int
+
+// Intent sums up the result of [Observer.Intent] for a stored intent.
+func (s *States) Intent(ctx context.Context, p intent.Path) (syncs, healths Tally) {
+	syncs, healths = Tally{}, Tally{}
+	q := s.newQuery(ctx, s.view.Observer, p, 0)
+	q.omitsObjects = true
+	for members, d := range q.deliveries(state.UniteClusters(q.affected, s.behind())) {
+		syncs[d.Sync.State] += len(members)
+		healths[d.Health.State] += len(members)
+	}
+	return syncs, healths
 }
 
-func (s *IntentState) add(state response.State, clusters int) {
-	if s.Total == 0 || isWorse(state, s.Worst) {
-		s.Worst, s.InWorst = state, 0
-	}
-	if state == s.Worst {
-		s.InWorst += clusters
-	}
-	s.Total += clusters
+// A class stands for the clusters that have the same configuration, and have reported the same about it.
+type class struct {
+	*evidence // of any member; nil if the snapshot cache has not built the cluster
+	health    *health.Report
+	isInSync  bool              // as a whole, even if it is offline
+	revisions []intent.Revision // of the configurations that it is known to have received, and may still have
 }
 
-// Intent returns the state of a stored intent on the clusters that it affects, or on which it is still in force.
-func (s *States) Intent(ctx context.Context, p intent.Path) (out IntentState) {
-	v, revision := s.view, s.view.state.Revision()
-	if p.Kind() == intent.KindGenerator { // it also waits for answers, of which only the leader knows
-		deliveries, groups, _ := v.Intent(ctx, v.state, p, 0, revision, s.canRead)
-		for _, d := range deliveries {
-			out.add(d.Sync.State, len(response.ExpandClusters([]string{d.Cluster}, groups)))
-		}
-		s.Deliveries += out.Total
-		return out
-	}
-	contents, removal := v.newIntentContents(p, s.canRead, s.builderOf(cmp.Or(p.Service(), p))), v.newRemoval(v.state, p, 0, s.stored.isBuilt)
-	removal.storedProgress, removal.history.states = s.stored, s.history.states // neither depends on the intent
-	affected := plan.ClustersOf(v.state, p)
-	for _, cluster := range affected {
-		if s.isClusterInSync(cluster) {
-			out.add(response.StateInSync, 1)
-			continue
-		}
-		d, _ := contents.deliveryWithRemoval(removal, cluster, true, revision)
-		out.add(d.Sync.State, 1)
-		s.Deliveries++
-	}
-	for _, cluster := range s.clustersBehind() {
-		if _, isAffected := slices.BinarySearch(affected, cluster); isAffected {
-			continue
-		}
-		s.Deliveries++
-		if !removal.mayHaveIntent(cluster) {
-			continue
-		}
-		if d, _ := contents.deliveryWithRemoval(removal, cluster, false, revision); d.Sync.State != response.StateInSync {
-			out.add(d.Sync.State, 1)
-		}
-	}
-	return out
+type classKey struct {
+	wantedKey
+	health, reports string
 }
 
-// builderOf is like [snapshot.Cache.Builder], but reuses the snapshots if the previous call was for the same intent.
-func (s *States) builderOf(p intent.Path) func(cluster intent.Path) *snapshot.Snapshot {
-	if p != s.builtIntent {
-		s.builtIntent, s.built = p, map[intent.Path]*snapshot.Snapshot{}
+func (s *States) classOf(cluster intent.Path) *class {
+	if c := s.byCluster[cluster]; c != nil {
+		return c
 	}
-	build := s.view.Snapshots.Builder(s.view.state, p)
-	return func(cluster intent.Path) *snapshot.Snapshot {
-		if s.built[cluster] == nil {
-			s.built[cluster] = build(cluster)
+	summary := s.view.Snapshots.Summary(cluster)
+	if summary == nil || !s.stored.isBuilt {
+		return &class{health: s.view.healthOf(cluster, new(s.view.xdsStatus(cluster)))}
+	}
+	e := s.view.evidence(summary)
+	c := &class{evidence: e, health: s.view.healthOf(cluster, &e.xds)}
+	isSettled := s.stored.isSettled(cluster)
+	acknowledged, sent := e.latestRevisions()
+	c.revisions = []intent.Revision{e.xdsRevision(), e.istiodRevision, acknowledged, sent}
+
+	// The key leaves out times, addresses and the numbers of proxies, in which all clusters differ.
+	missingReport, _ := e.explainMissingReport()
+	reports := fmt.Appendln(nil, c.revisions, isSettled, e.xds.Connectivity, e.isViaAgent(), e.isReportCurrent, e.isReportExpired(), missingReport)
+	for _, t := range e.xds.Types {
+		reports = append(reports, t.Type...)
+		for _, v := range []*response.VersionAt{t.Sent, t.Acknowledged} {
+			reports = strconv.AppendBool(reports, v != nil && v.Version == t.Wanted)
 		}
-		return s.built[cluster]
+		if t.Rejected != nil {
+			reports = fmt.Appendln(reports, t.Rejected.Version, t.Rejected.Message)
+		}
 	}
-}
+	if a := e.agent; a != nil {
+		reports = fmt.Appendln(reports, a.Revision, a.HeldBack, a.AckError, a.ReadError, a.OnlyRelays, a.UnusedCount(), a.Unused, a.Surplus, a.SurplusObjects)
+	}
+	if i := e.state.ClusterStatus(cluster).Installer; i != nil {
+		reports = fmt.Appendln(reports, i.Version, i.Revision, i.IsFromAgent, i.Error, i.Failed, i.Failures)
+		if e.installer.State != response.StateInSync {
+			c.revisions = append(c.revisions, i.Revision)
+		}
+	}
 
-func (s *States) isClusterInSync(cluster intent.Path) bool {
-	isInSync, isKnown := s.isInSync[cluster]
-	if !isKnown {
-		isInSync = s.Cluster(cluster).Sync.State == response.StateInSync
-		s.isInSync[cluster] = isInSync
+	key := classKey{wantedKey{summary.View(), summary.Delivery}, c.health.Key(), string(reports)}
+	if s.byKey[key] == nil {
+		c.isInSync = (isSettled || e.xds.Connectivity == response.Connected) && len(e.sync(e.wholeScope())) == 0
+		s.byKey[key] = c
 	}
-	return isInSync
-}
-
-func (s *States) clustersBehind() []intent.Path {
-	if !s.knowsBehind {
-		s.behind, s.knowsBehind = s.stored.behind(), true
-	}
-	return s.behind
+	s.byCluster[cluster] = s.byKey[key]
+	return s.byKey[key]
 }

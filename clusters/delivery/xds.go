@@ -98,16 +98,11 @@ func isLagging(t response.TypeStatus) bool {
 	return t.Wanted != "" && (t.Acknowledged == nil || t.Acknowledged.Version != t.Wanted || t.Rejected != nil && t.Rejected.Version == t.Wanted)
 }
 
-// xdsState returns the state of a type's current version, and the message of its rejection. It
-// takes an acknowledgment at face value, even that of an agent.
-func xdsState(t response.TypeStatus) (response.State, string) {
-	switch {
-	case !isLagging(t):
-		return response.StateInSync, ""
-	case t.Rejected != nil && t.Rejected.Version == t.Wanted:
-		return response.StateRejected, "the cluster rejected " + t.Type + ": " + t.Rejected.Message
-	case t.Sent != nil && t.Sent.Version == t.Wanted:
-		return response.StateSent, ""
+// latestRevisions returns the newest revisions that the cluster has acknowledged and was sent, of any type.
+func (e *evidence) latestRevisions() (acknowledged, sent intent.Revision) {
+	for _, t := range e.xds.Types {
+		acknowledged = max(acknowledged, cmp.Or(t.Acknowledged, &response.VersionAt{}).Revision)
+		sent = max(sent, cmp.Or(t.Sent, &response.VersionAt{}).Revision)
 	}
-	return response.StatePending, ""
+	return acknowledged, sent
 }

@@ -13,6 +13,7 @@ import (
 // and run central-0 to central-9. Each of these serves the next one, and the local app with its number.
 type Chain struct {
 	Shops           int
+	MoreServices    int  // that each shop runs in addition to LocalServices
 	HasGateways     bool // each shop has an east-west gateway; the data centers always have one
 	HasTrustDomains bool // each cluster has its own, such as shop-17.shops.example
 }
@@ -66,7 +67,7 @@ func (c Chain) Ops(t testing.TB) []intent.Op {
 	for i := range c.Shops {
 		ops = append(ops, c.ShopOp(t, i))
 	}
-	local := func(i int) string { return fmt.Sprint("local-", i%LocalServices) }
+	local := func(i int) string { return fmt.Sprint("local-", i%(LocalServices+c.MoreServices)) }
 	central := func(i int) string { return fmt.Sprint("central-", i%CentralServices) }
 	group := &intent.GroupSpec{Namespace: "shop"}
 	var services []intent.Op
@@ -78,7 +79,7 @@ func (c Chain) Ops(t testing.TB) []intent.Op {
 			services = append(services, PutOp(t, ChainService(app)+"/clients/"+intent.Path(client), spec))
 		}
 	}
-	for i := range LocalServices {
+	for i := range LocalServices + c.MoreServices {
 		add(local(i), "shop", local(i+1), local(i+2))
 	}
 	for i := range CentralServices {

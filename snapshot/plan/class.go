@@ -41,6 +41,53 @@ func (classOf ClassFunc) Partition(st *state.State, clusters []intent.Path) (par
 	return parts
 }
 
+// SplitByIntent divides lists of clusters until the members of each list get the same objects of an intent,
+// also during rollouts. Each list is in path order, and may contain clusters that are not registered.
+func SplitByIntent(st *state.State, p intent.Path, lists [][]intent.Path) (out [][]intent.Path) {
+	for _, list := range split(lists, st.ForCluster) {
+		st, parts := st.ForCluster(list[0]), [][]intent.Path{list}
+		records := make(map[intent.Path]*intent.Object, len(list))
+		for _, cluster := range list {
+			records[cluster] = st.Get(cluster)
+		}
+		for _, unit := range unitsWithObjectsOf(st, p) {
+			if len(parts) == len(list) {
+				break
+			}
+			concerned, classOf, next := UnitClusters(st, unit), ClassesOf(st, unit, AllParts), 0
+			parts = split(parts, func(cluster intent.Path) ClusterClass {
+				isConcerned := next < len(concerned) && concerned[next] == cluster // spares most searches
+				if !isConcerned {
+					next, isConcerned = slices.BinarySearch(concerned, cluster)
+				}
+				if !isConcerned {
+					return ClusterClass{}
+				}
+				next++
+				return classOf(records[cluster])
+			})
+		}
+		out = append(out, parts...)
+	}
+	return out
+}
+
+// split divides each list into the clusters with equal keys, and keeps their order.
+func split[K comparable](lists [][]intent.Path, keyOf func(intent.Path) K) (out [][]intent.Path) {
+	for _, list := range lists {
+		indexes := map[K]int{}
+		for _, cluster := range list {
+			key := keyOf(cluster)
+			i, isKnown := indexes[key]
+			if !isKnown {
+				i, indexes[key], out = len(out), len(out), append(out, nil)
+			}
+			out[i] = append(out[i], cluster)
+		}
+	}
+	return out
+}
+
 // OwnClass returns a class that no other cluster has.
 func OwnClass(cluster *intent.Object) ClusterClass { return ClusterClass{cluster: cluster.Path} }
 

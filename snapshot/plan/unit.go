@@ -158,11 +158,14 @@ func UnitsOfIntent(st *state.State, cluster, of intent.Path) []intent.Path {
 // ClustersOf lists the clusters that get objects of an intent or of anything below it,
 // in path order.
 func ClustersOf(st *state.State, p intent.Path) []intent.Path {
-	var clusters []intent.Path
+	var lists [][]intent.Path
 	for _, unit := range unitsWithObjectsOf(st, p) {
-		clusters = append(clusters, UnitClusters(st, unit)...)
+		lists = append(lists, UnitClusters(st, unit))
 	}
-	return sorted.Unique(clusters)
+	for len(lists) > 1 { // merging pairs is fast both for a few long lists and for many short ones
+		lists = append(lists[2:], state.UniteClusters(lists[0], lists[1]))
+	}
+	return slices.Concat(lists...)
 }
 
 // unitsWithObjectsOf returns the [UnitsAt] a path and their draining routes, which have their policies on former servers.

@@ -45,6 +45,15 @@ func TestB10(t *testing.T) {
 			})
 		}
 	}
+	run(t, part, ours+", 500 services, 1000 shops", func(r row) {
+		c := &chainHub{r.startNode(), fleettest.Chain{Shops: 1000, MoreServices: 470}}
+		c.store(c.chain.Ops(r)...)
+		c.send("DELETE", c.node.URL()+string(fleettest.ChainGroup)+"?cascade=true&confirm=true", "")
+		c.settle(c.pid)
+		for range 3 {
+			c.measure("a deleted group's status: CPU, ms", 500, func() { c.send("GET", c.node.URL()+document.URLPath("status", fleettest.ChainGroup), "") })
+		}
+	})
 }
 
 // chainHub is a node with a retail chain.
@@ -132,6 +141,9 @@ func (c *chainHub) measureReads() {
 		for range 3 {
 			c.measure(page.name+": CPU, ms", 1000, func() { c.send("GET", c.node.URL()+page.path, "") })
 		}
+	}
+	for range 3 {
+		c.measure("get services: CPU, ms", 500, func() { c.node.Run(c, "", "get", "services") })
 	}
 	c.add(memoryMetric, c.memory(c.pid))
 	c.atMost(memoryMetric, 1000)

@@ -9,7 +9,7 @@ import { describePath, operationPath } from './intents.js';
 import { warningList } from './plan.js';
 import { documentPanel, keepCurrent, readRow, stateOf, whenChanged } from './table.js';
 
-const inHeading = ['Project', 'Group', 'Name', 'State', 'Description'];
+const inHeading = ['Project', 'Group', 'Name', 'Sync', 'Description'];
 
 const facts = ({ cells }) => h('dl.facts', Object.entries(cells).filter(([name, items]) => items.length && !inHeading.includes(name))
   .map(([name, items]) => h('div', h('dt', name), h('dd', items.join(', ')))));

@@ -12,7 +12,7 @@ const sortKey = ({ cells }) => [cells.Project, cells.Group, cells.Name].join(' '
 const abbreviate = (items) => items.slice(0, mostItems).join(', ') + (items.length > mostItems ? ` and ${count(items.length - mostItems)} more` : '');
 
 const serviceRow = (row) => h('tr', h('th', { scope: 'row' }, h('a', { href: serviceURL(row.path) }, row.cells.Name)),
-  columns.map((name) => h('td', abbreviate(row.cells[name]))), h('td', stateOf(row)));
+  columns.map((name) => h('td', abbreviate(row.cells[name]))), h('td', stateOf(row)), h('td', row.cells.Health));
 
 /**
  * Returns the panel, and a function that applies the filters again. It shows the services whose cells have all words of the
@@ -28,7 +28,7 @@ export function serviceList(input, chosenGroup, signal) {
     const rows = all.filter(({ path, text }) => path.startsWith(`${chosenGroup()}/`) && words.every((word) => text.includes(word)));
     shown.textContent = !all.length ? 'There are no services yet: describe one in a file, and store it with meshwright apply.'
       : `${count(rows.length)} of ${count(all.length, 'service')}${rows.length > mostRows ? `. These are the first ${mostRows}: type more to see others.` : ''}`;
-    fill(content, rows.length > 0 && table('Services', ['Service', ...columns, 'State'], rows.slice(0, mostRows).map(serviceRow)));
+    fill(content, rows.length > 0 && table('Services', ['Service', ...columns, 'Sync', 'Health'], rows.slice(0, mostRows).map(serviceRow)));
   };
   const show = whenChanged((rows) => {
     if (rows instanceof Error) {

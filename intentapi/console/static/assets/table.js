@@ -29,7 +29,7 @@ export async function readRow(kind, path, signal) {
 
 /** Shows the state of a row, and on how many clusters it has that state. */
 export function stateOf({ state, cells }) {
-  const [text] = cells.State;
+  const [text] = cells.Sync;
   return state ? [badge(state), h('span.faint', text.slice(state.length))] : h('span.badge.Unknown', icon('question'), sentence(text));
 }
 

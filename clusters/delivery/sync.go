@@ -1,0 +1,225 @@
+package delivery
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// A scope selects the objects that [evidence.sync] judges. A report about the current configuration always
+// counts. Because a busy or offline cluster is behind, the scope also says which earlier reports count.
+type scope struct {
+	overXDS, inBundle []*resource.Type // the types that istiod and the installer must confirm
+
+	since intent.Revision // reports about this revision or a later one count; 0 means none
+	// isUnchanged reports whether the selected objects of a type have stayed the same since a revision. It may be nil.
+	isUnchanged func(*resource.Type, intent.Revision) bool
+	failures    failureFilter // nil means that no failed object counts
+
+	isWhole       bool // all objects are selected, so every complaint counts
+	isRemoval     bool // the objects must be absent
+	ignoresIstiod bool // an agent's acknowledgment is enough
+	explainsDelay bool // an ordinary delay gets a message, too
+}
+
+// A failureFilter decides which failed objects of a report belong to a scope.
+type failureFilter interface {
+	includes(intent.FailedObject) bool
+	canName(intent.FailedObject) bool
+	// mayBeOmitted is called for a report that names only some of count failures.
+	mayBeOmitted(count int, named []intent.FailedObject) bool
+}
+
+// counts reports whether a report about an earlier revision is evidence for the selected objects of some types.
+func (s *scope) counts(revision intent.Revision, types []*resource.Type) bool {
+	hasChanged := func(t *resource.Type) bool { return s.isUnchanged == nil || !s.isUnchanged(t, revision) }
+	return s.isRecent(revision) || revision > 0 && !slices.ContainsFunc(types, hasChanged)
+}
+
+func (s *scope) isRecent(revision intent.Revision) bool { return s.since > 0 && revision >= s.since }
+
+// obstacles lists the reasons why a cluster is not in sync.
+type obstacles []response.Condition
+
+func (o *obstacles) add(state response.State, message string) {
+	*o = append(*o, response.Condition{State: state, Message: message})
+}
+
+// worst returns the obstacle with the worst state, preferably with a message. Without any it returns InSync.
+func (o obstacles) worst() response.Condition {
+	worst := response.Condition{State: response.StateInSync}
+	for _, c := range o {
+		if isWorse(c.State, worst.State) || c.State == worst.State && worst.Message == "" {
+			worst = c
+		}
+	}
+	return worst
+}
+
+// sync returns the reasons to doubt that the cluster has the objects of a scope.
+// [States.classOf] must distinguish all clusters for which the result can differ.
+func (e *evidence) sync(s scope) obstacles {
+	j := judgment{evidence: e, scope: s}
+	acknowledged := 0
+	for _, t := range s.overXDS {
+		if j.checkAcknowledgment(t) {
+			acknowledged++
+		}
+	}
+	if e.agent != nil {
+		j.checkAgentComplaints()
+	}
+	if acknowledged > 0 && e.isViaAgent() && !s.ignoresIstiod {
+		j.checkIstiod(acknowledged == len(s.overXDS))
+	}
+	if len(s.inBundle) > 0 {
+		j.checkInstaller()
+	}
+	return j.obstacles
+}
+
+// A judgment is one call of [evidence.sync].
+type judgment struct {
+	*evidence
+	scope
+	obstacles
+}
+
+func (j *judgment) addDelay(state response.State, message string) {
+	if !j.explainsDelay {
+		message = ""
+	}
+	j.add(state, message)
+}
+
+// checkAcknowledgment reports whether the xDS client, which is istiod or the agent, has the objects of a type.
+func (j *judgment) checkAcknowledgment(typ *resource.Type) bool {
+	var t response.TypeStatus // stays empty if the type has no objects and was never sent
+	if i := indexOfType(j.xds.Types, typ.GroupKind()); i >= 0 {
+		t = j.xds.Types[i]
+	}
+	sent, acknowledged := cmp.Or(t.Sent, &response.VersionAt{}), cmp.Or(t.Acknowledged, &response.VersionAt{})
+	rejectsWanted := t.Rejected != nil && t.Rejected.Version == t.Wanted
+	rejectsRecent := t.Rejected != nil && t.Rejected.Version == sent.Version && j.isRecent(sent.Revision)
+	oldest := j.istiodRevision
+	if rejectsWanted && acknowledged.Version == t.Wanted { // the stored reports are from before a restore
+		oldest = 0
+	}
+
+	switch {
+	case j.isWhole && t.Rejected != nil:
+		j.add(response.StateRejected, cmp.Or(t.Rejected.Message, "it has rejected "+t.Type))
+	case j.isRemoval && j.xds.Connectivity == response.Disconnected: // its acknowledgment of the object may have been lost
+		j.add(response.StateDisconnected, "the cluster is disconnected, and has not confirmed the removal")
+	case j.isRemoval && j.xds.Connectivity == response.NeverSeen:
+		if j.summary.Delivery != intent.DeliverXDS {
+			j.add(response.StateNeverSeen, "the cluster has never reported, and may have applied a bundle")
+		}
+	case j.isRemoval && t.Wanted == "":
+		j.add(response.StatePending, "the cluster has not confirmed the removal")
+	case isLagging(t) && j.isUnchanged != nil && j.isUnchanged(typ, oldest): // it lags because of other objects
+		return true
+	case rejectsRecent, rejectsWanted && j.since == 0:
+		j.add(response.StateRejected, typ.Kind+": "+t.Rejected.Message)
+	case !isLagging(t), j.isRecent(acknowledged.Revision), rejectsWanted: // such a rejection is older than since
+		return true
+	case j.xds.Connectivity == response.Disconnected:
+		j.add(response.StatePending, "the cluster is disconnected, and keeps an older configuration")
+	case sent.Version == t.Wanted:
+		j.addDelay(response.StateSent, "it has not acknowledged its "+typ.Kind+" objects")
+	default:
+		j.addDelay(response.StatePending, "it has not acknowledged its "+typ.Kind+" objects")
+	}
+	return false
+}
+
+// isReported reports whether the agent's report is about the objects, and so are the facts that came with it.
+func (j *judgment) isReported() bool {
+	return j.isReportCurrent || j.agent != nil && j.counts(j.agent.Revision, j.overXDS)
+}
+
+// checkAgentComplaints looks for the objects among those that istiod does not use, or should not have.
+func (j *judgment) checkAgentComplaints() {
+	switch a := j.agent; {
+	case j.isWhole && a.HeldBack != "":
+		j.add(response.StateRejected, "the agent keeps an older configuration: "+a.HeldBack)
+	case j.isWhole && a.UnusedCount() > 0:
+		j.add(response.StateRejected, fmt.Sprintf("istiod does not use %d of %d objects", a.UnusedCount(), a.Objects))
+	case j.isRemoval:
+		if i := slices.IndexFunc(a.SurplusObjects, j.failures.includes); i >= 0 {
+			j.add(response.StateUnverified, describeFailedObject(a.SurplusObjects[i]))
+		}
+	case len(j.overXDS) == 0, j.ignoresIstiod, a.AckError != "": // an istiod that is starting lacks objects, but rejects none
+	case len(a.Unused)+a.UnusedCount() > 0 && j.isReported():
+		count := 0
+		if j.isViaAgent() {
+			count = a.UnusedCount()
+		}
+		j.checkFailures("istiod does not use", count, a.Failures(), response.StateUnverified)
+	}
+}
+
+// checkIstiod checks that the agent vouches for istiod. No report is due before the agent has all objects.
+func (j *judgment) checkIstiod(isReportDue bool) {
+	a := cmp.Or(j.agent, &agentReport{})
+	switch {
+	case a.AckError != "":
+		j.add(response.StateUnverified, a.AckError)
+	case a.ReadError != "":
+		j.add(response.StateUnverified, "the agent can't read istiod's configuration: "+a.ReadError)
+	case j.isReportExpired(), isReportDue && !j.isReported():
+		j.add(j.explainMissingReport())
+	}
+	hasSurplus := j.isWhole && j.isReportCurrent && a.Surplus > 0
+	mayBeSurplus := j.isRemoval && a.Surplus > len(a.SurplusObjects)
+	if hasSurplus || mayBeSurplus {
+		j.add(response.StateUnverified, explainExtraneous(a.Surplus))
+	}
+}
+
+func (j *judgment) checkInstaller() {
+	switch i := j.installer; {
+	case i == nil && (j.isWhole || j.isRemoval):
+		j.add(response.StateUnverified, j.explainMissingInstaller())
+	case i == nil && j.summary.Delivery == intent.DeliverBundle:
+		j.add(response.StatePending, "the cluster gets only bundles, and its installer has not reported")
+	case i == nil:
+		var kinds []string
+		for _, t := range j.inBundle {
+			kinds = append(kinds, t.Kind)
+		}
+		j.add(response.StatePending, strings.Join(kinds, ", ")+": delivered in the cluster's bundle, whose installer has not reported")
+	case i.Error != "":
+		j.add(response.StatePending, "the agent can't apply objects: "+i.Error)
+	case i.State == response.StatePending && !j.counts(i.Revision, j.inBundle):
+		j.addDelay(response.StatePending, "its installer has not applied the bundle")
+	case j.isWhole && i.Failed > 0:
+		j.add(response.StateRejected, fmt.Sprintf("the installer could not apply %d objects", i.Failed))
+	default:
+		j.checkFailures("the installer could not apply", i.Failed, i.Objects, response.StatePending)
+	}
+}
+
+// checkFailures looks for the objects in a report that names some of count failures.
+func (j *judgment) checkFailures(complaint string, count int, named []intent.FailedObject, ifOmitted response.State) {
+	if j.failures == nil {
+		return
+	}
+	switch i := slices.IndexFunc(named, j.failures.includes); {
+	case i >= 0 && j.failures.canName(named[i]):
+		j.add(response.StateRejected, complaint+" "+describeFailedObject(named[i]))
+	case i >= 0:
+		j.add(response.StateRejected, complaint+" an object of another intent: see the cluster's status")
+	case count > len(named) && j.failures.mayBeOmitted(count, named):
+		j.add(ifOmitted, complaint+" more objects than the report names")
+	}
+}
+
+func describeFailedObject(f intent.FailedObject) string {
+	return fmt.Sprintf("%s %s/%s: %s", f.Kind, f.Namespace, f.Name, f.Message)
+}
