@@ -36,8 +36,16 @@ func getExplanation(r *request) (*rest.Response, error) {
 		return nil, rest.InvalidParameter("path", "must be the path of a request, such as /items/7, of at most "+strconv.Itoa(maxCallPathBytes)+" bytes")
 	}
 	return r.inquire(func(in traffic.QueryContext) (any, error) {
-		in.Examine = r.Delivery.NewCallExaminer(r.Context, r.State, r.CanSee).Examine
-		return traffic.Explain(r.Context, in, q)
+		examiner := r.Delivery.NewCallExaminer(r.Context, r.State, r.CanSee)
+		in.Examine = examiner.Examine
+		e, err := traffic.Explain(r.Context, in, q)
+		if err != nil {
+			return nil, err
+		}
+		for i, c := range e.Clusters {
+			e.Clusters[i].Health = examiner.Report(intent.ParseClusterName(c.Cluster)).Condition("")
+		}
+		return e, nil
 	})
 }
 

@@ -57,6 +57,7 @@ type Confirmation struct {
 	Revision  intent.Revision `json:"revision"` // 0: it has confirmed none
 	IsCurrent bool            `json:"current"`
 	Message   string          `json:"message,omitempty"` // why its configuration is unknown
+	Health    Condition       `json:"health"`            // of the whole cluster; the hops show what affects the call
 }
 
 // A PendingCall is the outcome of a call once all clusters have the stored intents and the running rollouts.

@@ -11,9 +11,10 @@ import (
 
 // ClusterState is the state of one cluster in a rollout.
 type ClusterState struct {
-	State   response.State
-	Message string
-	For     time.Duration // how long the controller has seen the state
+	State    response.State
+	Message  string
+	For      time.Duration // how long the controller has seen the state
+	Evidence response.Evidence
 }
 
 // failure returns why a cluster that gets the change has failed, or "".
@@ -78,7 +79,7 @@ func (w *watch) observe(phase waves.Phase, states map[string]response.RolloutClu
 		default:
 			lasted[c.State] += now.Sub(w.seenAt)
 		}
-		out[name] = ClusterState{c.State, c.Message, w.lasted[name][c.State]}
+		out[name] = ClusterState{c.State, c.Message, w.lasted[name][c.State], conditions.Evidence}
 	}
 	if w.seenAt, w.phase = now, phase; phase != waves.Soaking {
 		w.failingAt = time.Time{}

@@ -2,7 +2,9 @@ package rollout
 
 import (
 	"fmt"
+	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -100,9 +102,32 @@ func decideStep(st *state.State, r *intent.RolloutSpec, states map[string]Cluste
 	case acknowledged == 0:
 		return Decision{waves.Abort, "no cluster has confirmed the change, and " + missing[0] + " " + states[missing[0]].failure(s)}
 	case len(missing) > 0:
-		return Decision{waves.Promote, fmt.Sprintf("wave %d goes on without %s", step.Wave, listClusters(st, missing))}
+		return Decision{waves.Promote, fmt.Sprintf("wave %d goes on without %s", step.Wave, listClusters(st, missing)) + describeEvidence(st, step.Clusters, states)}
 	}
-	return Decision{waves.Promote, listClusters(st, step.Clusters) + " confirmed the change"}
+	return Decision{waves.Promote, listClusters(st, step.Clusters) + " confirmed the change" + describeEvidence(st, step.Clusters, states)}
+}
+
+// describeEvidence returns a suffix that says how clusters have confirmed the change, or "" if none has.
+func describeEvidence(st *state.State, names []string, states map[string]ClusterState) string {
+	byEvidence := map[response.Evidence][]string{}
+	for _, name := range names {
+		if c := states[name]; c.State == response.StateInSync {
+			byEvidence[c.Evidence] = append(byEvidence[c.Evidence], name)
+		}
+	}
+	if len(byEvidence) == 0 {
+		return ""
+	}
+
+	var parts []string
+	for _, evidence := range slices.Sorted(maps.Keys(byEvidence)) {
+		part := string(evidence)
+		if clusters := byEvidence[evidence]; len(clusters) < len(names) {
+			part += " on " + listClusters(st, clusters)
+		}
+		parts = append(parts, part)
+	}
+	return " (evidence: " + strings.Join(parts, "; ") + ")"
 }
 
 // decideRollback decides whether the step before the current one can lose the change, too.

@@ -2828,13 +2828,14 @@ components:
           description: "The configuration by which each cluster was judged, the client's first."
           items:
             type: object
-            required: [cluster, revision, current]
+            required: [cluster, revision, current, health]
             additionalProperties: false
             properties:
               cluster: { type: string, description: provider/cluster }
               revision: { type: integer, description: 'The revision that it has confirmed, or 0.' }
               current: { type: boolean, description: 'It has its current configuration.' }
               message: { type: string, description: 'Why its configuration is unknown. It is judged by the intents then.' }
+              health: { $ref: '#/components/schemas/HealthCondition' }
         pending:
           type: object
           description: 'The outcome once all clusters have the stored intents and the running rollouts. It is absent if these alter nothing.'

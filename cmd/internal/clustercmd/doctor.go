@@ -12,10 +12,10 @@ import (
 )
 
 const doctorLong = `Print what would make calls fail in a cluster, and how to fix it. The cluster's agent reports its facts: Istio's
-settings and root CA, the nodes, the gateways, and the pods and Services of the intents. The hub compares them with the
+settings and root CA, the nodes, the gateways, and the pods, proxies and Services. The hub compares them with the
 cluster's record, the intents, and the clusters at the other end of its calls. With -o yaml, the facts are printed too.
 
-The exit code is 79 if there is an error, 1 if a fact is unknown or old, and 0 if there are at most warnings.`
+The exit code is 0 if the cluster is InSync and Healthy, 79 if it is Degraded, Rejected or Incomplete, and otherwise 1.`
 
 func newDoctor(conn *cli.Connection) *cobra.Command {
 	f := cli.FormatTable
@@ -51,9 +51,12 @@ func newDoctor(conn *cli.Connection) *cobra.Command {
 }
 
 func writeDiagnosis(w io.Writer, d *response.Diagnosis) {
-	fmt.Fprintln(w, strings.TrimSuffix("Sync:   "+string(d.Sync.State)+": "+d.Sync.Message, ": "))
+	cli.WriteRow(w, strings.TrimSuffix("Sync:   "+string(d.Sync.State)+": "+d.Sync.Message, ": "))
 	fmt.Fprintln(w, "Health:", d.Health.State)
-	writeClusterFindings(w, d.Findings)
+	if len(d.Findings) > 0 {
+		fmt.Fprintln(w)
+		writeClusterFindings(w, d.Findings)
+	}
 	if d.Hidden > 0 {
 		fmt.Fprintf(w, "Findings about intents that you may not read: %d.\n", d.Hidden)
 	}
@@ -61,9 +64,7 @@ func writeDiagnosis(w io.Writer, d *response.Diagnosis) {
 
 // writeClusterFindings writes each finding with its fix in the next line.
 func writeClusterFindings(w io.Writer, findings []response.ClusterFinding) {
-	if len(findings) > 0 {
-		cli.WriteRow(w, "LEVEL", "CHECK", "FINDING")
-	}
+	cli.WriteRow(w, "LEVEL", "CHECK", "FINDING")
 	for _, f := range findings {
 		cli.WriteRow(w, f.Level, f.Check, f.Message)
 		if f.Fix != "" {

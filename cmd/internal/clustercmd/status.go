@@ -16,8 +16,11 @@ import (
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
-const statusLong = `Print how far the configuration has come: for all clusters, for one cluster, or for one intent on each cluster that it
-concerns. More than three clusters of which it says the same appear once, as in "300 clusters with tier=shop".
+const statusLong = `Print the status of all clusters, of one cluster, or of one intent on each cluster that it concerns. More than three
+clusters with the same status share a row, as in "300 clusters with tier=shop".
+
+SYNC says whether a cluster has the configuration. HEALTH says whether the configuration works there: it is Healthy,
+Progressing, Degraded or Unknown. The health of a cluster without an agent is always Unknown.
 
 A cluster that is behind is shown with the revision that it has confirmed, and the changes that it lacks. For a deleted
 intent or project, the status lists the clusters on which it is still in force.
@@ -28,7 +31,7 @@ func newStatus(conn *cli.Connection) *cobra.Command {
 	f, resolver := cli.FormatTable, cli.NewResolver(conn, response.DeletedAsLastResort)
 	cmd := &cobra.Command{
 		Use:   "status [CLUSTER | KIND NAME]",
-		Short: "Print which clusters are connected and have their configuration",
+		Short: "Print whether clusters have their configuration, and whether it works",
 		Long:  statusLong,
 		Example: "  meshwright status          # all clusters\n" +
 			"  meshwright status shop-1   # one cluster\n" +
@@ -82,18 +85,19 @@ func writeFleetStatus(w io.Writer, s *response.FleetStatus) {
 	c := s.Clusters
 	cli.WriteRow(w, "CLUSTERS", "CONNECTED", "DISCONNECTED", "NEVER SEEN", "BEHIND", "WITH PROBLEMS", "REVISION", "BUILT")
 	cli.WriteRow(w, c.Total, c.Connected, c.Disconnected, c.NeverSeen, c.Behind, c.WithProblems, s.Revision, s.BuiltRevision)
+	writeHealthTotals(w, c.Health)
 	writeOrchestrators(w, s)
 	if len(s.NeedsAttention) == 0 {
 		return
 	}
 	fmt.Fprintln(w)
-	cli.WriteRow(w, "NEEDS ATTENTION", "STATE", "BEHIND SINCE REVISION", "MESSAGE")
+	cli.WriteRow(w, "NEEDS ATTENTION", "SYNC", "HEALTH", "BEHIND SINCE REVISION", "MESSAGE")
 	for _, listed := range s.NeedsAttention {
 		var since any
 		if listed.Lag.Types > 0 {
 			since = listed.Lag.OldestRevision
 		}
-		cli.WriteRow(w, listed.Cluster, listed.Sync.State, since, listed.Sync.Message)
+		cli.WriteRow(w, listed.Cluster, listed.Sync.State, listed.Health.State, since, cli.ConditionMessage(listed.Sync, listed.Health))
 	}
 	more := c.NeedsAttention - len(s.NeedsAttention)
 	for _, group := range s.ClusterGroups {
@@ -103,6 +107,18 @@ func writeFleetStatus(w io.Writer, s *response.FleetStatus) {
 		fmt.Fprintf(w, "and %d more\n", more)
 	}
 	cli.PrintGroupHint(w, s.ClusterGroups)
+}
+
+func writeHealthTotals(w io.Writer, totals map[response.State]int) {
+	var counts []string
+	for _, state := range response.HealthStates {
+		if totals[state] > 0 {
+			counts = append(counts, fmt.Sprintf("%d %s", totals[state], state))
+		}
+	}
+	if len(counts) > 0 {
+		fmt.Fprintln(w, "\nHealth:", strings.Join(counts, ", "))
+	}
 }
 
 // writeOrchestrators prints whether the orchestrators have the latest event of the node that answered.
@@ -211,8 +227,8 @@ func writePending(w io.Writer, p *response.PendingChanges) {
 }
 
 func writeClusterStatus(w io.Writer, s *response.ClusterStatus) {
-	cli.WriteRow(w, "CLUSTER", "CONNECTIVITY", "SINCE", "DELIVERY", "REVISION", "STATE", "MESSAGE")
-	cli.WriteRow(w, s.Cluster, s.Connectivity, cli.FormatTime(s.Since), s.Delivery, s.Revision, s.Sync.State, s.Sync.Message)
+	cli.WriteRow(w, "CLUSTER", "CONNECTIVITY", "SINCE", "DELIVERY", "REVISION", "SYNC", "HEALTH", "MESSAGE")
+	cli.WriteRow(w, s.Cluster, s.Connectivity, cli.FormatTime(s.Since), s.Delivery, s.Revision, s.Sync.State, s.Health.State, cli.ConditionMessage(s.Sync, s.Health))
 	if len(s.Connections) > 0 {
 		fmt.Fprintln(w)
 		cli.WriteRow(w, "CONNECTION", "ISTIOD", "MEMBER", "SINCE")
@@ -278,15 +294,21 @@ func writeDeliveries(w io.Writer, s *response.IntentStatus) {
 	if len(s.Clusters) == 0 {
 		return
 	}
-	cli.WriteRow(w, "CLUSTER", "STATE", "OBJECTS", "MESSAGE")
+	cli.WriteRow(w, "CLUSTER", "SYNC", "HEALTH", "OBJECTS", "MESSAGE")
 	var all []response.IntentProblem
 	isListed := map[response.IntentProblem]bool{}
 	for _, c := range s.Clusters {
-		cli.WriteRow(w, c.Cluster, c.Sync.State, len(c.Objects)+len(c.StillInForce), c.Sync.Message)
+		cli.WriteRow(w, c.Cluster, c.Sync.State, c.Health.State, len(c.Objects)+len(c.StillInForce), cli.ConditionMessage(c.Sync, c.Health))
 		for _, problem := range c.Problems {
 			if !isListed[problem] {
 				all, isListed[problem] = append(all, problem), true
 			}
+		}
+	}
+	for _, c := range s.Clusters {
+		if len(c.Findings) > 0 {
+			fmt.Fprintf(w, "\nFindings on %s:\n", c.Cluster)
+			writeClusterFindings(w, c.Findings)
 		}
 	}
 	writeObjects(w, "CLUSTER", s.Clusters, func(c response.IntentDelivery) []response.ObjectRef { return c.Objects })

@@ -17,8 +17,8 @@ import (
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
-const describeLong = `Print all that is known of one object: its main fields, the objects within it, its delivery to each cluster with the
-problems, and its recent changes. For a service that includes its hosts and ports, where it runs, which client may make
+const describeLong = `Print all that is known of one object: its main fields, the objects within it, its sync and health on each
+cluster, and its recent changes. For a service that includes its hosts and ports, where it runs, which client may make
 which calls, and its routes.
 
 ` + cli.NamesHelp
@@ -39,7 +39,7 @@ func newDescribe(conn *cli.Connection) *cobra.Command {
 	resolver := cli.NewResolver(conn, response.WithoutDeleted)
 	return resolver.AddTo(&cobra.Command{
 		Use:   "describe KIND NAME",
-		Short: "Print the details, the delivery and the recent changes of an object",
+		Short: "Print the details, the status and the recent changes of an object",
 		Long:  describeLong,
 		Example: "  meshwright describe service catalog\n" +
 			"  meshwright describe cluster shop-1",
@@ -99,7 +99,7 @@ func readSections(cmd *cobra.Command, c *client.Client, p intent.Path) ([]sectio
 		if err != nil {
 			return nil, err
 		}
-		sections = append(sections, section{"Delivery", writeStatus})
+		sections = append(sections, section{"Status", writeStatus})
 	}
 	changes, err := c.Audit(ctx, client.AuditOptions{Path: string(p)}, recentChanges)
 	if len(changes) > 0 {

@@ -27,7 +27,8 @@ start one with --rollout FILE, where the file has a strategy such as
   soak: 10m
   absent: {policy: skip}
 
-The objects are stored when the last wave has confirmed them. If a cluster rejects them, all clusters go back.`
+The objects are stored when the last wave has confirmed them. If a cluster rejects them or becomes Degraded, all
+clusters go back.`
 
 func newRollout(conn *cli.Connection) *cobra.Command {
 	cmd := &cobra.Command{
@@ -70,7 +71,7 @@ func newRolloutStatus(conn *cli.Connection) *cobra.Command {
 	format, wait := cli.FormatTable, false
 	cmd := &cobra.Command{
 		Use: "status NAME", Short: "Print how far a rollout is", Example: "  meshwright rollout status 42 --wait", Args: cobra.ExactArgs(1),
-		Long: "Print the changes of a rollout, why it waits, and which clusters get the new configuration.",
+		Long: "Print the changes of a rollout, why it waits, which clusters get the new configuration, and which evidence confirms it.",
 		RunE: conn.Run(func(cmd *cobra.Command, c *client.Client, args []string) error {
 			r, err := followRollout(cmd, c, path.Base(args[0]), wait)
 			if err == nil {
@@ -143,14 +144,22 @@ func writeRollout(w io.Writer, r *response.Rollout) {
 		fmt.Fprintf(w, "  %s %s\n", rolloutVerb(c.Method), document.Name(c.Path))
 	}
 	fmt.Fprintln(w)
-	cli.WriteRow(w, "WAVE", "STEP", "CLUSTER", "GETS", "STATE", "MESSAGE")
+	cli.WriteRow(w, "WAVE", "STEP", "CLUSTER", "GETS", "SYNC", "HEALTH", "EVIDENCE", "MESSAGE")
 	for i, step := range r.Steps {
 		gets := "old"
 		if i < r.Reached {
 			gets = "new"
 		}
 		for _, name := range step.Clusters {
-			cli.WriteRow(w, step.Wave, i+1, name, gets, r.Clusters[name].Sync.State, r.Clusters[name].Sync.Message)
+			c := r.Clusters[name]
+			cli.WriteRow(w, step.Wave, i+1, name, gets, c.Sync.State, c.Health.State, c.Evidence, cli.ConditionMessage(c.Sync, c.Health))
+		}
+	}
+	if r.Phase.IsFinal() { // only the events still say how the clusters confirmed the change
+		fmt.Fprintln(w)
+		cli.WriteRow(w, "EVENT", "REASON")
+		for _, e := range r.Events {
+			cli.WriteRow(w, e.Action, e.Reason)
 		}
 	}
 	cli.PrintGroupHint(w, r.ClusterGroups)

@@ -156,13 +156,17 @@ func writeExplanation(w io.Writer, e *response.Explanation) {
 		writeLine(w, "The call may reach %d more clusters.", e.Omitted)
 	}
 	for _, c := range e.Clusters {
+		health := string(c.Health.State)
+		if message := cli.ConditionMessage(response.Condition{}, c.Health); message != "" {
+			health += " (" + message + ")"
+		}
 		switch {
 		case c.Message != "":
-			writeLine(w, "%s is judged by the intents, because %s.", c.Cluster, c.Message)
+			writeLine(w, "%s is judged by the intents, because %s. Health: %s.", c.Cluster, c.Message, health)
 		case c.IsCurrent:
-			writeLine(w, "%s has confirmed its current configuration.", c.Cluster)
+			writeLine(w, "%s has confirmed its current configuration. Health: %s.", c.Cluster, health)
 		default:
-			writeLine(w, "%s is behind: it has confirmed revision %s.", c.Cluster, c.Revision)
+			writeLine(w, "%s is behind: it has confirmed revision %s. Health: %s.", c.Cluster, c.Revision, health)
 		}
 	}
 	for _, note := range e.Notes {
