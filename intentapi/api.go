@@ -59,7 +59,7 @@ type Config struct {
 
 	MaxBackup         int64         // bytes of a backup to restore
 	MaxPage           int           // items on one page of a list
-	HoldTimeout       time.Duration // how long a request with watch=true or wait=true is held
+	HoldTimeout       time.Duration // how long a request with watch=true or wait is held
 	KeepAliveInterval time.Duration // between the comments in an event stream without events
 	FleetInterval     time.Duration // between the events of those who watch the fleet
 }

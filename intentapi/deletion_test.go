@@ -2,7 +2,6 @@ package intentapi_test
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -195,31 +194,24 @@ func TestViewsOfOfflineCluster(t *testing.T) {
 		return g
 	}
 	const ofCaller = "?cluster=acme/edge-2"
-	diff(t, "never seen", &response.PendingChanges{Message: "it has confirmed no configuration", Objects: []response.PendingObject{}}, pending())
+	diff(t, "never seen", &response.PendingChanges{Message: "it has confirmed no configuration"}, pending())
 	diff(t, "its graph", "these are the calls that acme/edge-2 should have, because it has confirmed no configuration", graph(ofCaller).Note)
 
 	s.visit("edge-1", "edge-2")
-	confirmed, had, objects := s.store.State().Revision(), graph(ofCaller), s.intentStatus(servicePath).Clusters[1].Objects
+	confirmed, had := s.store.State().Revision(), graph(ofCaller)
 	s.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-3"}}`)
 	diff(t, "after a change for others", []any{(*response.PendingChanges)(nil), "", ""}, []any{pending(), graph(ofCaller).Note, graph("").Note})
 
+	var dryRun response.Preview
+	parseInto(t, s.must(200, "DELETE", clientPath+"?cascade=true&dryRun=true", "").body, &dryRun)
 	s.must(204, "DELETE", clientPath+"?cascade=true", "")
 	s.visit("edge-1")
-	want := &response.PendingChanges{ConfirmedRevision: confirmed}
-	for _, o := range objects {
-		want.Objects = append(want.Objects, response.PendingObject{ObjectRef: o, Effect: intent.Deleted})
-	}
-	got := pending()
-	diff(t, "behind", sortedPending(want), sortedPending(got))
+	want := &response.PendingChanges{ConfirmedRevision: confirmed, Intents: []intent.Path{servicePath}, Calls: dryRun.Traffic}
+	diff(t, "behind", want, pending())
 	had.Note = fmt.Sprintf("these are the calls at revision %s, the last one that acme/edge-2 has confirmed: its status lists the pending changes", confirmed)
 	diff(t, "the calls that it has", had, graph(ofCaller))
 	diff(t, "the fleet's graph", "these are the calls that the intents ask for, but they are not confirmed by acme/edge-2: choose one cluster to see the calls that it has", graph("").Note)
 
 	s.visit("edge-2")
 	diff(t, "when it has returned", []any{(*response.PendingChanges)(nil), "", 0}, []any{pending(), graph(ofCaller).Note, len(graph(ofCaller).Calls)})
-}
-
-func sortedPending(p *response.PendingChanges) *response.PendingChanges {
-	slices.SortFunc(p.Objects, func(a, b response.PendingObject) int { return strings.Compare(fmt.Sprint(a), fmt.Sprint(b)) })
-	return p
 }

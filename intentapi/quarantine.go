@@ -38,6 +38,7 @@ func quarantineCluster(r *request) (*rest.Response, error) {
 	if answer.HasAllKeys = isRegistration && !isImported(st, record, since); !answer.HasAllKeys {
 		answer.Warnings = append(answer.Warnings, fmt.Sprintf("the list of keys may be incomplete, because the history has the cluster's configuration only from revision %s on: also replace the keys of services that ran there earlier", since))
 	}
+	answer.Unconfirmed = st.NameClusters(&answer.ClusterGroups, r.Delivery.UnconfirmedQuarantine(r.Context, st, record))
 	answer.Warnings = append(answer.Warnings, done.Warnings...)
 	return &rest.Response{Status: http.StatusOK, Body: answer, Revision: done.Revision}, nil
 }

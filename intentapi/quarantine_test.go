@@ -66,7 +66,7 @@ func TestQuarantineEndsRoles(t *testing.T) {
 	go func() { held <- installer.raw("GET", edge1+"/bundle?watch=true", "", "If-None-Match: "+before[0]) }()
 	root.waitForHeldRequest()
 
-	want := response.Quarantine{Cluster: "acme/edge-1", Keys: []response.ExposedKey{}, HasAllKeys: true, Warnings: []string{
+	want := response.Quarantine{Cluster: "acme/edge-1", Keys: []response.ExposedKey{}, HasAllKeys: true, Unconfirmed: []string{"acme/edge-2"}, Warnings: []string{
 		sharedDomainWarning, "a subject of its roles also has the role binding also, which still counts: replace that subject's credential", meshCAWarning,
 	}}
 	last := s.store.State().Revision()
@@ -258,4 +258,19 @@ func TestTenantCannotBlockRelease(t *testing.T) {
 		"because spec.resource.metadata.name conflicts with Istio resource x, which is older: rename one of them",
 		root.must(200, "DELETE", quarantineOfEdge1, "").member(t, "warnings").([]any)[0])
 	root.must(200, "GET", edge1+"/bundle", "")
+}
+
+// TestQuarantineConfirmation checks that only clusters that the quarantine affects have to confirm it.
+func TestQuarantineConfirmation(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	s.cluster("unrelated")
+	s.visit("edge-1", "edge-2")
+	diff(t, "while the caller is offline", []string{"acme/edge-2"}, s.quarantine().Unconfirmed)
+	s.cluster("later")
+	diff(t, "after another write", []string{"acme/edge-2"}, s.quarantine().Unconfirmed)
+	s.visit("edge-2")
+	diff(t, "after its return", []string(nil), s.quarantine().Unconfirmed)
+	s.must(201, "POST", tgPath+"/istio-resources", logsOfWeb)
+	diff(t, "when it lacks a later change", []string(nil), s.quarantine().Unconfirmed)
 }

@@ -33,18 +33,31 @@ func getStatus(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	wait, err := r.BoolParameter("wait")
+	wait, err := r.waitParameter()
 	switch kind := p.Kind(); {
 	case err != nil:
 		return nil, err
 	case kind == intent.KindRoleBinding, kind == intent.KindLogicalCloud:
 		return nil, intent.Errorf(intent.NotFound, "a %s has no status, because it is not delivered to clusters", kind.Noun())
-	case kind == intent.KindCluster && wait:
+	case kind == intent.KindCluster && wait != "":
 		return nil, rest.InvalidParameter("wait", "is not supported for clusters")
 	case kind == intent.KindCluster:
 		return getClusterStatus(r, p)
 	}
 	return getIntentStatus(r, p, wait)
+}
+
+// waitParameter returns the condition that the request waits for, or "".
+func (r *request) waitParameter() (response.WaitCondition, error) {
+	switch wait := response.WaitCondition(r.Gin.DefaultQuery("wait", "false")); {
+	case wait == "false":
+		return "", nil
+	case wait == "true":
+		return response.WaitReady, nil
+	case slices.Contains(response.WaitConditions, wait):
+		return wait, nil
+	}
+	return "", rest.InvalidParameter("wait", "must be ready, in-sync, healthy, true or false")
 }
 
 // getClusterStatus returns the status of one cluster.
@@ -56,16 +69,31 @@ func getClusterStatus(r *request, p intent.Path) (*rest.Response, error) {
 	if out.Agent != nil {
 		out.Findings, _ = r.findingsOf(p)
 	}
+	if err := r.addPendingCalls(p, out.Pending); err != nil {
+		return nil, err
+	}
 	out.DNSNames = r.clusterDNSNames(r.State.Get(p))
 	return &rest.Response{Status: http.StatusOK, Body: out}, nil
 }
 
 // getIntentStatus returns the delivery of an intent or a project to each cluster, or that of its
-// deletion. With wait=true it first waits until the status is final, but at most for HoldTimeout.
-func getIntentStatus(r *request, p intent.Path, wait bool) (*rest.Response, error) {
-	status, err := r.intentStatus(p)
-	if err == nil && wait && !status.IsFinal() {
-		status, err = r.waitForDelivery(p)
+// deletion. With a condition it first waits until the status is final, but at most for HoldTimeout.
+func getIntentStatus(r *request, p intent.Path, wait response.WaitCondition) (*rest.Response, error) {
+	skipsOffline, err := r.BoolParameter("skipOffline")
+	if err != nil {
+		return nil, err
+	}
+	read := func() (*response.IntentStatus, error) {
+		status, err := r.intentStatus(p)
+		if err == nil && skipsOffline {
+			r.Delivery.MarkOffline(r.Context, r.State, status)
+		}
+		return status, err
+	}
+
+	status, err := read()
+	if err == nil && wait != "" && !status.Progress(wait).IsFinal() {
+		status, err = r.waitForDelivery(p, wait, read)
 	}
 	if err != nil {
 		return nil, err
@@ -82,7 +110,7 @@ const deliveryCheckInterval = 500 * time.Millisecond
 const deliveryPause, maxDeliveryPause = 10, 3 * time.Second
 
 // waitForDelivery returns the status of an intent when it is final, or after HoldTimeout.
-func (r *request) waitForDelivery(p intent.Path) (*response.IntentStatus, error) {
+func (r *request) waitForDelivery(p intent.Path, wait response.WaitCondition, read func() (*response.IntentStatus, error)) (*response.IntentStatus, error) {
 	release, err := r.AddWatcher()
 	if err != nil {
 		return nil, err
@@ -106,7 +134,7 @@ func (r *request) waitForDelivery(p intent.Path) (*response.IntentStatus, error)
 			return nil, err
 		}
 		start := time.Now()
-		if status, err := r.intentStatus(p); err != nil || isLast || status.IsFinal() {
+		if status, err := read(); err != nil || isLast || status.Progress(wait).IsFinal() {
 			return status, err
 		}
 		check.Reset(min(max(deliveryCheckInterval, deliveryPause*time.Since(start)), maxDeliveryPause))

@@ -485,3 +485,27 @@ func TestExternalServiceWithoutBundles(t *testing.T) {
 
 // syncOf returns the sync condition of a decoded status.
 func syncOf(status any) map[string]any { return asMap(asMap(status)["sync"]) }
+
+// TestWaitSkipsOffline checks that a wait ends without the offline members of a group of clusters.
+func TestWaitSkipsOffline(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	for _, name := range []string{"a", "b", "c", "d", "e"} {
+		s.must(201, "POST", clustersPath, `{"metadata":{"name":"`+name+`","labels":{"tier":"shop"}}}`)
+	}
+	s.must(201, "POST", tgPath+"/istio-resources", strings.Replace(logsOfWeb, `"clusters":[{"clusterProvider":"acme","cluster":"edge-2"}]`, `"selector":{"matchLabels":{"tier":"shop"}}`, 1))
+	read := func(query string) (rows []string) {
+		var status response.IntentStatus
+		parseInto(t, s.must(200, "GET", shortPath("status", tgPath+"/istio-resources/web-logs")+query, "").body, &status)
+		for _, d := range status.Clusters {
+			rows = append(rows, fmt.Sprintf("%s %s offline=%t", d.Cluster, d.Sync.State, d.IsOffline))
+		}
+		slices.Sort(rows)
+		return rows
+	}
+	connection := s.connect("a", "sotw")
+	diff(t, "before", []string{"4 clusters with tier=shop (not acme/a) Pending offline=true", "acme/a Pending offline=false"}, read("?skipOffline=true"))
+	s.confirmAll(connection, "a")
+	diff(t, "after", []string{"4 clusters with tier=shop (not acme/a) Pending offline=true", "acme/a InSync offline=false"}, read("?skipOffline=true&wait=ready"))
+	s.must(400, "GET", shortPath("status", servicePath)+"?wait=soon", "")
+}

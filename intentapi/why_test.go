@@ -45,7 +45,8 @@ func TestWhy(t *testing.T) {
 			{"kind":"tls","cluster":"acme/edge-1","verdict":"allowed","message":"mutual TLS, as cluster.local/ns/shop/sa/web"},
 			{"kind":"policy","cluster":"acme/edge-1","verdict":"allowed","cause":"Client","message":"`+message+`","decidedBy":"`+accessPath+`"}]}],
 		"notes":["No agent reports the facts of acme/edge-2 and acme/edge-1, so pods and certificates there were not checked."],
-		"clusters":[{"cluster":"acme/edge-2","revision":`+revision+`,"current":true},{"cluster":"acme/edge-1","revision":`+revision+`,"current":true}]}`),
+		"clusters":[{"cluster":"acme/edge-2","revision":`+revision+`,"current":true,"health":{"state":"Unknown","reason":"Facts","message":"no agent reports on the cluster"}},
+			{"cluster":"acme/edge-1","revision":`+revision+`,"current":true,"health":{"state":"Unknown","reason":"Facts","message":"no agent reports on the cluster"}}]}`),
 		s.must(200, "GET", whyBasket+"&method=GET&path=/basket/1", "").decoded(t))
 	diff(t, "the callers", parse(t, `{"service":"`+servicePath+`","host":"basket.shop.mesh.internal","callers":[
 		{"client":"shop/store/v1/production/web","identity":"shop/web","clusters":["acme/edge-2"],"port":8080,"verdict":"unknown","cause":"DependsOnRequest",

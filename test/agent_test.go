@@ -9,6 +9,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/wait"
@@ -172,9 +173,9 @@ func TestUnusedObjects(t *testing.T) {
 			h.Get(t, "/v2/status/clusters/edge/shop-1", &cluster)
 			got := fmt.Sprint(len(cluster.Agent.Istiods), cluster.Agent.Unused, cluster.Agent.Objects-cluster.Agent.Used)
 			for _, path := range []string{dropped, shadowed, catalog} {
-				var status struct{ Clusters []struct{ State string } }
+				var status response.IntentStatus
 				h.Get(t, document.URLPath("status", intent.Path(path)), &status)
-				got += " " + status.Clusters[0].State
+				got += " " + string(status.Clusters[0].Sync.State)
 			}
 			if got != want {
 				return fmt.Errorf("it is %s", got)

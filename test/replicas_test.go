@@ -70,7 +70,7 @@ func TestReplicasOnSeveralNodes(t *testing.T) {
 	hanging := istiod.Start(t, istiod.Config{ConfigSource: store.Nodes[1].XDSAddr(2)})
 	caller := &meshwright.Edge{Authority: "shop-2.edge.example", Addrs: []string{h.XDSAddr(1)}}
 	caller.Connect(t)
-	h.Run(t, "", "wait", catalog, "--timeout", "2m")
+	h.Run(t, "", "wait", "--for=in-sync", catalog, "--timeout", "2m")
 	caller.Disconnect()
 	hanging.Signal(t, syscall.SIGSTOP)
 	h.Run(t, "", "delete", "--cascade", frontendClient)

@@ -30,8 +30,10 @@ func startShopAgent(t *testing.T, flags ...string) (*meshwright.Node, *meshwrigh
 func waitForShopState(t *testing.T, h *meshwright.Node, state, text string) {
 	t.Helper()
 	wait.Within(t, 2*wait.Limit, "the cluster to be "+state, func() error {
-		var got struct{ State, Message string }
-		if h.Get(t, "/v2/status/clusters/edge/shop-1", &got); got.State != state || !strings.Contains(got.Message, text) {
+		var got struct {
+			Sync struct{ State, Message string }
+		}
+		if h.Get(t, "/v2/status/clusters/edge/shop-1", &got); got.Sync.State != state || !strings.Contains(got.Sync.Message, text) {
 			return fmt.Errorf("it is %+v", got)
 		}
 		return nil
@@ -50,7 +52,7 @@ func TestAgentWithoutIstiod(t *testing.T) {
 	if status := h.Run(t, "", "status"); !strings.Contains(status, "edge/shop-1       Unverified") || !strings.Contains(status, noIstiod) {
 		t.Errorf("the status of the fleet is\n%s", status)
 	}
-	if _, err := h.TryRun(t, "", "wait", path, "--timeout", "1s"); err == nil || !strings.Contains(err.Error(), "Unverified") || !strings.Contains(err.Error(), noIstiod) {
+	if _, err := h.TryRun(t, "", "wait", "--for=in-sync", path, "--timeout", "1s"); err == nil || !strings.Contains(err.Error(), "Unverified") || !strings.Contains(err.Error(), noIstiod) {
 		t.Errorf("wait: %v", err)
 	}
 	_, body = counterResource(t, 2)
@@ -64,7 +66,7 @@ func TestAgentWithoutIstiod(t *testing.T) {
 
 	istiod.Start(t, istiod.Config{ConfigSource: r.XDSAddr(), HTTPAddr: debugAddr})
 	h.WaitForRollout(t, rollout, "Succeeded", "")
-	h.Run(t, "", "wait", path, "--timeout", "2m")
+	h.Run(t, "", "wait", "--for=in-sync", path, "--timeout", "2m")
 	waitForShopState(t, h, "InSync", "")
 }
 

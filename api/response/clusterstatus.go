@@ -37,14 +37,11 @@ type Lag struct {
 type PendingChanges struct {
 	ConfirmedRevision intent.Revision `json:"confirmedRevision"` // 0: it has confirmed none
 	Message           string          `json:"message,omitempty"` // why the changes are unknown
-	Objects           []PendingObject `json:"objects"`
-	More              int             `json:"more,omitempty"` // objects that are not listed
-}
 
-// PendingObject is an object that a cluster has yet to create, replace or delete.
-type PendingObject struct {
-	ObjectRef
-	Effect intent.Effect `json:"effect"`
+	Intents         []intent.Path  `json:"intents,omitempty"`      // whose objects differ, in path order; a service stands for its parts
+	Calls           []CallChange   `json:"calls,omitempty"`        // from and to the cluster
+	HasTooManyCalls bool           `json:"tooManyCalls,omitempty"` // so Calls is empty
+	ClusterGroups   []ClusterGroup `json:"clusterGroups,omitempty"`
 }
 
 // InstallerStatus is the last report of a cluster's installer, or of the agent that does its work.

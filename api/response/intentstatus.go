@@ -1,7 +1,6 @@
 package response
 
 import (
-	"slices"
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -28,15 +27,6 @@ type Deletion struct {
 	By       string          `json:"by,omitempty"`
 }
 
-// IsFinal reports whether each cluster is ready or has failed. A deletion is final when it has
-// reached each cluster.
-func (s *IntentStatus) IsFinal() bool {
-	if s.Deleted != nil {
-		return len(s.Clusters) == 0
-	}
-	return !slices.ContainsFunc(s.Clusters, func(c IntentDelivery) bool { return !c.IsReady() && !c.HasFailed() })
-}
-
 // IntentDelivery is the delivery of an intent to one cluster, or to a group of equal ones.
 type IntentDelivery struct {
 	Cluster  string           `json:"cluster"` // provider/cluster, or the name of a ClusterGroup
@@ -47,10 +37,8 @@ type IntentDelivery struct {
 	Findings []ClusterFinding `json:"findings,omitempty"` // that concern the intent; a group of clusters has none
 
 	StillInForce []ObjectRef `json:"stillInForce,omitempty"` // earlier objects of the intent, whose removal the cluster has not confirmed
+	IsOffline    bool        `json:"offline,omitempty"`      // set only if the request has skipOffline=true
 }
-
-// IsReady reports whether the cluster has the intent, and nothing shows that the intent does not work there.
-func (d IntentDelivery) IsReady() bool { return IsReady(d.Sync, d.Health) }
 
 // HasFailed reports whether some objects were rejected or could not be generated.
 func (d IntentDelivery) HasFailed() bool {

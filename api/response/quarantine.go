@@ -14,6 +14,9 @@ type Quarantine struct {
 	// HasAllKeys is false if the history does not reach back to the cluster's registration.
 	HasAllKeys bool     `json:"hasAllKeys"`
 	Warnings   []string `json:"warnings"` // about the gaps in the quarantine
+
+	Unconfirmed   []string       `json:"unconfirmed,omitempty"` // clusters or ClusterGroups that must enforce it, and have not confirmed it
+	ClusterGroups []ClusterGroup `json:"clusterGroups,omitempty"`
 }
 
 // ExposedKey is a private key that a cluster could download.

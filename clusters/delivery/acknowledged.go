@@ -1,9 +1,13 @@
 package delivery
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
+
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
@@ -157,13 +161,10 @@ func ExplainUnknownRevision(st *state.State, cluster intent.Path, acknowledged i
 	return ""
 }
 
-// maxPendingObjects limits the objects that the status of a cluster lists as pending.
-const maxPendingObjects = 1000
-
 // pendingChanges compares the configuration that the cluster has confirmed with the current one. It
-// returns nil if they are equal, and lists only the objects whose intents canRead allows.
+// returns nil if they are equal, and lists only the intents that canRead allows. It leaves out the calls.
 func (e *evidence) pendingChanges(h *history, current *snapshot.Snapshot, canRead func(...intent.Path) bool) *response.PendingChanges {
-	out := &response.PendingChanges{ConfirmedRevision: e.acknowledgedRevision(h), Objects: []response.PendingObject{}}
+	out := &response.PendingChanges{ConfirmedRevision: e.acknowledgedRevision(h)}
 	if out.ConfirmedRevision == e.state.Revision() {
 		return nil
 	}
@@ -172,35 +173,48 @@ func (e *evidence) pendingChanges(h *history, current *snapshot.Snapshot, canRea
 	}
 	acknowledged := h.snapshotAt(out.ConfirmedRevision, current.Cluster)
 	if acknowledged == nil { // the installer has named a revision from before the cluster
-		return &response.PendingChanges{Message: ExplainUnknownRevision(e.state, current.Cluster, 0), Objects: out.Objects}
+		return &response.PendingChanges{Message: ExplainUnknownRevision(e.state, current.Cluster, 0)}
 	}
 	then, now := acknowledged.Summary(), current.Summary()
 	allTypes := func(*resource.Type) bool { return true }
 	if then.Version(allTypes) == now.Version(allTypes) && then.HasAmbientPods() == now.HasAmbientPods() {
 		return nil
 	}
-	add := func(snap *snapshot.Snapshot, o *resource.Resource, effect intent.Effect) {
-		switch {
-		case !canRead(snap.Origins(o)...):
-		case len(out.Objects) == maxPendingObjects:
-			out.More++
-		default:
-			out.Objects = append(out.Objects, response.PendingObject{ObjectRef: refOf(o), Effect: effect})
-		}
-	}
-	for o := range acknowledged.Objects() {
-		if is := current.Resources(o.Type.ID).Get(o.FullName()); is == nil {
-			add(acknowledged, o, intent.Deleted)
-		} else if is.Hash != o.Hash {
-			add(acknowledged, o, intent.Replaced)
-		}
-	}
-	for o := range current.Objects() {
-		if acknowledged.Resources(o.Type.ID).Get(o.FullName()) == nil {
-			add(current, o, intent.Created)
-		}
-	}
+	before, after := h.stateAt(out.ConfirmedRevision).ForCluster(current.Cluster), e.state.ForCluster(current.Cluster)
+	intents := changedIntents(acknowledged, current, func(p intent.Path) bool { return before.Get(p) != after.Get(p) })
+	out.Intents = slices.DeleteFunc(intents, func(p intent.Path) bool { return !canRead(p) })
 	return out
+}
+
+// changedIntents lists the intents whose objects differ between two snapshots. If several intents share an
+// object, it prefers those that were written, or that only one version of the object has.
+func changedIntents(old, next *snapshot.Snapshot, isWritten func(intent.Path) bool) []intent.Path {
+	found := map[intent.Path]bool{}
+	for snap, other := range map[*snapshot.Snapshot]*snapshot.Snapshot{old: next, next: old} {
+		for o := range snap.Objects() {
+			twin := other.Resources(o.Type.ID).Get(o.FullName())
+			if twin != nil && twin.Hash == o.Hash {
+				continue
+			}
+			origins := sets.New(snap.Origins(o)...)
+			causes := origins
+			if twin != nil {
+				causes = origins.SymmetricDifference(sets.New(other.Origins(twin)...))
+			}
+			for p := range origins {
+				if isWritten(p) {
+					causes.Insert(p)
+				}
+			}
+			if len(causes) == 0 { // a cluster or a group has changed
+				causes = origins
+			}
+			for p := range causes {
+				found[cmp.Or(p.Service(), p)] = true
+			}
+		}
+	}
+	return slices.Sorted(maps.Keys(found))
 }
 
 func refOf(o *resource.Resource) response.ObjectRef {

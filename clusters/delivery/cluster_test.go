@@ -152,10 +152,8 @@ func TestAcknowledgedByBothChannels(t *testing.T) {
 	r.MustApply(t, fleettest.RemoveOp(accessPath))
 	r.visit(c0)
 	acknowledged := r.State().Revision()
-	r.putNetworkPolicy()
-	expect(t, "pending", &response.PendingChanges{ConfirmedRevision: acknowledged, Objects: []response.PendingObject{
-		{ObjectRef: response.ObjectRef{Kind: "NetworkPolicy", Namespace: "shop", Name: "s"}, Effect: intent.Created},
-	}}, r.status().Pending)
+	policy := r.putNetworkPolicy()
+	expect(t, "pending", &response.PendingChanges{ConfirmedRevision: acknowledged, Intents: []intent.Path{policy}}, r.status().Pending)
 }
 
 // TestReplicas checks that one istiod does not speak for another.

@@ -1,6 +1,7 @@
 package delivery
 
 import (
+	"cmp"
 	"context"
 	"sync"
 	"time"
@@ -58,6 +59,7 @@ var (
 	fleetInstallers   = newFleetDesc("installers", "Clusters whose installer has reported, by the state of their bundle: InSync, Pending, Rejected.", "state")
 	fleetUnused       = newFleetDesc("unused_objects", "Objects that the istiods of a cluster do not use as they were sent, of all clusters whose agent has reported.")
 	fleetHeldBack     = newFleetDesc("held_back_clusters", "Clusters whose agent keeps an older configuration, for example because the store has lost writes that they have.")
+	fleetCAExpiry     = newFleetDesc("mesh_ca_expiration_timestamp_seconds", "When the first mesh CA that an agent has reported expires, in Unix time, or 0.")
 	fleetLag          = newFleetDesc("longest_lag_seconds", "Longest time for which a connected cluster has been behind without any progress, as the leader's scrapes have seen it.")
 )
 
@@ -72,7 +74,7 @@ var disconnectedPeriods = []struct {
 
 // Describe implements prometheus.Collector.
 func (c *fleetCollector) Describe(descs chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{fleetClusters, fleetStates, fleetHealth, fleetDisconnected, fleetBehind, fleetInstallers, fleetUnused, fleetHeldBack, fleetLag} {
+	for _, d := range []*prometheus.Desc{fleetClusters, fleetStates, fleetHealth, fleetDisconnected, fleetBehind, fleetInstallers, fleetUnused, fleetHeldBack, fleetCAExpiry, fleetLag} {
 		descs <- d
 	}
 }
@@ -97,6 +99,7 @@ func (c *fleetCollector) Collect(metrics chan<- prometheus.Metric) {
 	behindClusters, behind := 0, map[clusterType]unacknowledged{}
 	states, healths, installers := map[response.State]int{}, map[response.State]int{}, map[response.State]int{}
 	unused, heldBack := 0, 0
+	var caExpiry int64
 	// The queries to the other nodes have a time limit of their own.
 	c.observer.VisitFleet(context.Background(), st, func(o *intent.Object, status *response.ClusterStatus, _ int) {
 		states[status.Sync.State]++
@@ -108,6 +111,13 @@ func (c *fleetCollector) Collect(metrics chan<- prometheus.Metric) {
 			unused += status.Agent.UnusedCount()
 			if status.Agent.HeldBack != "" {
 				heldBack++
+			}
+		}
+		if facts := st.Facts(o.Path).Facts; facts != nil && !o.IsQuarantined() {
+			for _, m := range facts.Meshes {
+				if at := m.CAExpiry.Unix(); at > 0 {
+					caExpiry = min(cmp.Or(caExpiry, at), at)
+				}
 			}
 		}
 		connectivity[status.Connectivity]++
@@ -143,6 +153,7 @@ func (c *fleetCollector) Collect(metrics chan<- prometheus.Metric) {
 	}
 	gauge(fleetUnused, float64(unused))
 	gauge(fleetHeldBack, float64(heldBack))
+	gauge(fleetCAExpiry, float64(caExpiry))
 	var longest time.Duration
 	for _, u := range behind {
 		longest = max(longest, now.Sub(u.since))

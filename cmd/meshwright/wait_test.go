@@ -68,13 +68,20 @@ func TestWait(t *testing.T) {
 	}
 
 	got := meshwright("", env, "wait", group, "--timeout", "10ms")
-	if got.Code != cli.ExitRefused || !strings.HasSuffix(got.Stderr, "group p/ca/v1/g is not in sync after 10ms\n") {
+	if got.Code != cli.ExitRefused || !strings.HasSuffix(got.Stderr, "group p/ca/v1/g is not ready after 10ms: edge/a: sync is Pending: the cluster gets only bundles, and its installer has not reported\n") {
 		t.Errorf("before the report: %+v", got)
 	}
-	inSync := start(group)
+	inSync := start("--for=in-sync", group)
 	report(true)
 	if diff := cmp.Diff(result{cli.ExitOK, "in-sync   group p/ca/v1/g\n", ""}, <-inSync); diff != "" {
 		t.Errorf("in sync (-want +got):\n%s", diff)
+	}
+	if diff := cmp.Diff(result{cli.ExitOK, "ready     group p/ca/v1/g\n", "health is Unknown on edge/a: no agent reports on the cluster\n"}, <-start(group)); diff != "" {
+		t.Errorf("ready (-want +got):\n%s", diff)
+	}
+	got = meshwright("", env, "wait", "--for=healthy", group, "--timeout", "10ms")
+	if got.Code != cli.ExitRefused || !strings.HasSuffix(got.Stderr, "is not healthy after 10ms: edge/a: health is Unknown: no agent reports on the cluster\n") {
+		t.Errorf("healthy: %+v", got)
 	}
 	report(false)
 	if got := <-start(group); got.Code != cli.ExitRefused || !strings.Contains(got.Stderr, "no such kind") || !strings.HasSuffix(got.Stderr, "group p/ca/v1/g has failed on a cluster\n") {
@@ -85,7 +92,7 @@ func TestWait(t *testing.T) {
 		t.Fatalf("delete: %+v", got)
 	}
 	got = meshwright("", env, "wait", "--for=deleted", group, "--timeout", "10ms")
-	if got.Code != cli.ExitRefused || !strings.Contains(got.Stderr, "STILL IN FORCE ON") || !strings.HasSuffix(got.Stderr, "group p/ca/v1/g is not deleted after 10ms\n") {
+	if got.Code != cli.ExitRefused || !strings.Contains(got.Stderr, "STILL IN FORCE ON") || !strings.HasSuffix(got.Stderr, "group p/ca/v1/g is not deleted after 10ms: edge/a: sync is Pending: still in force: the installer has not applied the current bundle\n") {
 		t.Errorf("before the installer has deleted it: %+v", got)
 	}
 	if got := <-start(group); got.Code != cli.ExitRefused || !strings.HasSuffix(got.Stderr, "group p/ca/v1/g is deleted: wait for it with --for=deleted\n") {
@@ -109,9 +116,9 @@ func TestWait(t *testing.T) {
 	}
 	checkLine(t, env, "wait --for=deleted service web", cli.ExitOK, "deleted   service p/ca/v1/g/tg/web\n")
 	for want, args := range map[string][]string{
-		"must be in-sync or deleted": {"wait", "--for=ready", group},
-		"delivered to no cluster":    {"wait", "/v2/role-bindings/a"},
-		"is not the path":            {"wait", "/v2/nothing"},
+		"must be ready, in-sync, healthy or deleted": {"wait", "--for=done", group},
+		"delivered to no cluster":                    {"wait", "/v2/role-bindings/a"},
+		"is not the path":                            {"wait", "/v2/nothing"},
 	} {
 		if got := meshwright("", env, args...); got.Code != cli.ExitUsage || !strings.Contains(got.Stderr, want) {
 			t.Errorf("%v: %+v", args, got)
@@ -143,6 +150,23 @@ func TestWaitForService(t *testing.T) {
 			break // the next report would end a draining route, which changes the bundle of shop-2 at a time of its own
 		}
 		reportBundle(t, c, step.last, true)
-		checkLine(t, env, "wait service catalog", cli.ExitOK, "in-sync   service shop/prod/catalog\n")
+		checkLine(t, env, "wait --for=in-sync service catalog", cli.ExitOK, "in-sync   service shop/prod/catalog\n")
+	}
+}
+
+func TestWaitSkipOffline(t *testing.T) {
+	n := mustStart(t)
+	env := cli.Environment{"MESHWRIGHT_SERVER": "http://" + n.RESTAddr()}
+	mustRun(t, shopClusters()+catalogIn("shop", "prod", readingFrontend), env, "apply", "-f", "-")
+	wait := func(timeout string) result {
+		return meshwright("", env, "wait", "--for=in-sync", "--skip-offline", "service", "catalog", "--timeout", timeout)
+	}
+	const cause = " (offline): sync is Pending: the cluster gets only bundles, and its installer has not reported\n"
+	if got := wait("100ms"); got.Code != cli.ExitRefused || !strings.HasSuffix(got.Stderr, "is not in sync after 100ms: edge/shop-2"+cause) {
+		t.Errorf("all clusters are offline: %+v", got)
+	}
+	reportBundle(t, newClient(t, n), "shop-2", true)
+	if diff := cmp.Diff(result{cli.ExitOK, "in-sync   service shop/prod/catalog\n", "warning: skipped edge/shop-10" + cause}, wait("1m")); diff != "" {
+		t.Errorf("one cluster is offline (-want +got):\n%s", diff)
 	}
 }

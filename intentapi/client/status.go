@@ -21,12 +21,15 @@ func (c *Client) ClusterStatus(ctx context.Context, cluster intent.Path) (status
 	return status, err
 }
 
-// IntentStatus returns the delivery of an intent to each cluster. With wait, the server holds the
+// IntentStatus returns the delivery of an intent to each cluster. Unless wait is "", the server holds the
 // request until the status is final, or for about a minute.
-func (c *Client) IntentStatus(ctx context.Context, p intent.Path, wait bool) (status response.IntentStatus, err error) {
+func (c *Client) IntentStatus(ctx context.Context, p intent.Path, wait response.WaitCondition, skipOffline bool) (status response.IntentStatus, err error) {
 	query := url.Values{}
-	if wait {
-		query.Set("wait", "true")
+	if wait != "" {
+		query.Set("wait", string(wait))
+	}
+	if skipOffline {
+		query.Set("skipOffline", "true")
 	}
 	err = c.Get(ctx, document.URLPath("status", p), query, &status)
 	return status, err

@@ -412,8 +412,14 @@ components:
       name: wait
       in: query
       description: >-
-        Wait until every cluster has the configuration, or can't get it. After a minute at most, the response says how far
-        the delivery has come.
+        Wait until every cluster meets a condition, or until one is Rejected or Incomplete. in-sync ignores health. ready (or true)
+        also requires that health is neither Degraded nor Progressing, and healthy that it is Healthy. For a deleted intent, each
+        condition waits for the deletion. The response comes after a minute at most, so check its conditions.
+      schema: { type: string, enum: [ready, in-sync, healthy, 'true', 'false'], default: 'false' }
+    skipOffline:
+      name: skipOffline
+      in: query
+      description: "Mark the offline clusters of an intent, and don't wait for them. Unless the intent is deleted, at least one cluster must meet the condition."
       schema: { type: boolean, default: false }
     etag:
       name: etag
@@ -2184,6 +2190,8 @@ components:
       properties:
         cluster: { type: string, description: provider/cluster }
         since: { type: string, format: date-time, description: 'When the quarantine began.' }
+        unconfirmed: { $ref: '#/components/schemas/Strings', description: 'The clusters, or names in clusterGroups, that must enforce the quarantine and have not confirmed it yet.' }
+        clusterGroups: { $ref: '#/components/schemas/ClusterGroups' }
         keys:
           type: array
           description: 'The private keys of all intents whose apps have run on the cluster, as far back as the history goes.'
@@ -3279,25 +3287,16 @@ components:
         ignoredFields: { type: array, items: { type: string }, description: "The fields that were ignored in the installer's last write of the record, and that still have a different value." }
         pending:
           type: object
-          required: [confirmedRevision, objects]
+          required: [confirmedRevision]
           additionalProperties: false
           description: 'The changes from the last configuration that the cluster has confirmed to the current one. It is missing if there are none.'
           properties:
             confirmedRevision: { type: integer, description: 'The bundle of this revision has the confirmed objects. It is 0 if the cluster has confirmed none.' }
             message: { type: string, description: 'Why the changes are unknown.' }
-            objects:
-              type: array
-              description: 'The first 1,000 objects that the cluster has yet to create, replace or delete, as far as the caller may know of them.'
-              items:
-                type: object
-                required: [kind, namespace, name, effect]
-                additionalProperties: false
-                properties:
-                  kind: { type: string }
-                  namespace: { type: string }
-                  name: { type: string }
-                  effect: { type: string, enum: [created, replaced, deleted] }
-            more: { type: integer, description: 'The number of further objects.' }
+            intents: { $ref: '#/components/schemas/Strings', description: 'The paths of the intents whose objects differ, as far as the caller may know of them. A service stands for its clients and routes.' }
+            calls: { type: array, items: { $ref: '#/components/schemas/TrafficChange' }, description: 'How the changes of these intents affect calls from and to the cluster.' }
+            tooManyCalls: { type: boolean, description: 'The calls are left out, because there are too many to compare.' }
+            clusterGroups: { $ref: '#/components/schemas/ClusterGroups' }
         lag: { $ref: '#/components/schemas/Lag' }
         problems: { type: array, items: { $ref: '#/components/schemas/IntentProblem' } }
         warnings:
@@ -3346,6 +3345,7 @@ components:
               sync: { $ref: '#/components/schemas/SyncCondition' }
               health: { $ref: '#/components/schemas/HealthCondition' }
               findings: { type: array, items: { $ref: '#/components/schemas/ClusterFinding' }, description: 'The findings that concern the intent. A group of clusters has none.' }
+              offline: { type: boolean, description: 'The cluster is Disconnected or NeverSeen. It is set only with skipOffline=true.' }
               stillInForce:
                 type: array
                 description: 'Earlier objects of the intent, whose removal the cluster has not confirmed.'

@@ -61,17 +61,17 @@ func TestUnverifiedEdge(t *testing.T) {
 	p.see("no istiod is connected to the agent")
 	p.checkAccessibility("fleet with an unverified edge")
 	p.click("edge/shop-1")
-	p.see("Nothing shows that the configuration is in effect")
-	p.do("only unverified objects", "document.querySelector('.objects .badge.Unverified') && !document.querySelector('main .badge.InSync') && document.body", "")
+	p.see("No istiod is connected to the agent")
+	p.do("only unverified kinds", "document.querySelector('td .badge.Unverified') && !document.querySelector('main .badge.InSync') && document.body", "")
 	p.setColors("dark")
 	p.checkAccessibility("an unverified edge in the dark")
 	p.open(node.URL() + "/ui/service?path=" + catalog)
 	p.see("Unverified")
 }
 
-// TestMisconfiguredEdge checks that an edge needs attention if its istiod has the configuration, and
+// TestDegradedEdge checks that an edge needs attention if its istiod has the configuration, and
 // a setting that makes calls fail.
-func TestMisconfiguredEdge(t *testing.T) {
+func TestDegradedEdge(t *testing.T) {
 	authority := accesstest.NewCA(t)
 	cert, key := authority.ServerFiles()
 	node := meshwright.Start(t, "--xds-cert", cert, "--xds-key", key)
@@ -84,15 +84,20 @@ func TestMisconfiguredEdge(t *testing.T) {
 
 	p := newPage(t, browser(t), 1400, 900)
 	p.open(node.URL())
-	p.see("1 is misconfigured")
-	p.see("finds errors: DNSCapture")
-	p.checkAccessibility("fleet with a misconfigured edge")
+	p.see("1 is degraded")
+	p.see("DNS capture is off")
+	p.checkAccessibility("fleet with a degraded edge")
 	p.click("edge/shop-1")
 	p.see("DNS capture is off")
 	p.see("Then restart the pods.")
 	p.see("Unknown: Facts")
 	p.setColors("dark")
-	p.checkAccessibility("a misconfigured edge in the dark")
+	p.checkAccessibility("a degraded edge in the dark")
+	p.do("both conditions", "document.querySelector('h1 .InSync + .Degraded')", "")
+	p.open(node.URL() + "/ui/service?path=" + catalog)
+	p.see("Error: DNSCapture")
+	p.do("both conditions", "document.querySelector('.delivery .InSync + .Degraded')", "")
+	p.checkAccessibility("a degraded service")
 }
 
 func TestQuarantinedEdge(t *testing.T) {
@@ -105,8 +110,7 @@ func TestQuarantinedEdge(t *testing.T) {
 	p.see("1 is quarantined")
 	p.checkAccessibility("fleet with a quarantined edge")
 	p.click("edge/shop-1")
-	p.see("The edge is quarantined")
-	p.see("shut it out at")
+	p.see("An admin shut it out at")
 	p.setColors("dark")
 	p.checkAccessibility("a quarantined edge in the dark")
 }
@@ -118,7 +122,7 @@ func TestDeletionOnOfflineEdge(t *testing.T) {
 	node.Run(t, "", "apply", "-f", filepath.Join("..", "..", "deploy", "example", "fleet.yaml"))
 	connectEdge(t, node.XDSAddr(1), "shop-1.edge.example")
 	disconnect := connectEdge(t, node.XDSAddr(1), "shop-2.edge.example")
-	node.Run(t, "", "wait", catalog)
+	node.Run(t, "", "wait", "--for=in-sync", catalog)
 	wait.Until(t, "the edge to confirm its whole configuration", func() error {
 		var status response.ClusterStatus
 		if node.Get(t, "/v2/status/clusters/edge/shop-2", &status); status.Pending != nil || status.Lag.Types > 0 {
@@ -144,7 +148,8 @@ func TestDeletionOnOfflineEdge(t *testing.T) {
 	p.click("edge/shop-2")
 	p.see("the last one that the edge has confirmed")
 	p.see("Pending changes")
-	p.do("an object that only the edge has", "[...document.querySelectorAll('.objects summary')].find((e) => e.textContent.includes('ServiceEntry') && e.querySelector('.Pending'))", "")
+	p.see("can no longer call catalog.shop.mesh.internal:8080")
+	p.do("an object that only the edge has", "[...document.querySelectorAll('.objects summary')].find((e) => e.textContent.includes('ServiceEntry'))", "")
 	p.checkAccessibility("an edge that is behind")
 	p.open(node.URL() + "/ui/services?cluster=edge/shop-2")
 	p.see("the last one that edge/shop-2 has confirmed")

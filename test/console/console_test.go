@@ -87,7 +87,7 @@ func TestRollout(t *testing.T) {
 		`{"waves":[{"percent":100}],"soak":"5m"}`)
 	p.open(node.URL() + "/ui/rollouts/" + path.Base(rollout))
 	p.see("wave 1 soaks until")
-	p.see("2 in sync")
+	p.see("2 in sync · 2 health unknown · 2 confirmed by acknowledgment")
 	p.checkAccessibility("rollout")
 	p.click("Pause")
 	p.see("it waits to be resumed")
@@ -95,6 +95,7 @@ func TestRollout(t *testing.T) {
 	p.see("wave 1 soaks until")
 	p.click("Skip this wait")
 	p.see("Succeeded")
+	p.see("confirmed the change (evidence: acknowledgment)")
 
 	p.click("edge/shop-1")
 	p.click("Show the impact of losing this edge")

@@ -51,6 +51,7 @@ func TestScreenshots(t *testing.T) {
 		{"fleet", "/ui/", "1 rejects configuration"},
 		{"edge", "/ui/edges/edge/shop-2", "Istiod rejects"},
 		{"services", "/ui/services", "frontend calls"},
+		{"service", "/ui/service?path=" + catalog, "Recent changes"},
 		{"rollout", "/ui/rollouts/" + path.Base(rollout), "4 in sync"},
 		{"activity", "/ui/activity", "Leader"},
 	} {

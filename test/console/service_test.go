@@ -30,9 +30,9 @@ func TestServices(t *testing.T) {
 	const service = "apiVersion: meshwright.io/v1\nkind: Service\nmetadata: {name: %s, project: shop, group: prod}\nspec: {appLabel: app=till, protocol: HTTP, port: %d%s}\n"
 	node.Run(t, fmt.Sprintf(service+"---\n"+service, "till-100", 80, "", "till-2", 80, ""), "apply", "-f", "-")
 	const (
-		catalogRow = "catalog|shop|prod|catalog.shop.mesh.internal|8080/HTTP|shop-1|frontend|In sync"
-		till2Row   = "till-2|shop|prod|till-2.shop.mesh.internal|80/HTTP|no cluster||On no cluster"
-		till100Row = "till-100|shop|prod|till-100.shop.mesh.internal|80/HTTP|no cluster||On no cluster"
+		catalogRow = "catalog|shop|prod|catalog.shop.mesh.internal|8080/HTTP|shop-1|frontend|In sync|Health unknown"
+		till2Row   = "till-2|shop|prod|till-2.shop.mesh.internal|80/HTTP|no cluster||On no cluster|"
+		till100Row = "till-100|shop|prod|till-100.shop.mesh.internal|80/HTTP|no cluster||On no cluster|"
 	)
 	p := newPage(t, browser(t), 1400, 900)
 	p.open(node.URL() + "/ui/services")

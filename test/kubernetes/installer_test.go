@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/document"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/doctest"
 	"github.com/meshwright/meshwright/internal/testing/process"
@@ -107,8 +108,8 @@ func TestInstaller(t *testing.T) {
 	if n := c.count(t, "peerauthentications", "shop", ""); n != 1 {
 		t.Errorf("there are %d PeerAuthentications, want 1", n)
 	}
-	var status struct{ Clusters []struct{ State string } }
-	if node.Get(t, document.URLPath("status", shopIntents), &status); len(status.Clusters) != 1 || status.Clusters[0].State != "InSync" {
+	var status response.IntentStatus
+	if node.Get(t, document.URLPath("status", shopIntents), &status); len(status.Clusters) != 1 || status.Clusters[0].Sync.State != "InSync" {
 		t.Errorf("the status of the intents is %+v, want InSync", status)
 	}
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/test/mesh"
 )
 
@@ -46,9 +47,9 @@ func TestOfflineCaller(t *testing.T) {
 		load.step.Store(name)
 		m.Apply(t, documents)
 		mesh.Await(t, "cluster a to follow after "+name, func() error {
-			var status struct{ State string }
-			if m.Hub.Get(t, "/v2/status/clusters/edge/a", &status); status.State != "InSync" {
-				return fmt.Errorf("it is %s", status.State)
+			var status response.ClusterStatus
+			if m.Hub.Get(t, "/v2/status/clusters/edge/a", &status); status.Sync.State != "InSync" {
+				return fmt.Errorf("it is %s", status.Sync.State)
 			}
 			return checkAnswers(t, online, call, 10, server, 10, 10)
 		})

@@ -18,9 +18,9 @@ var trafficSigns = map[response.CallEffect]string{
 // shared line names.
 const maxCallLines, maxExamples = 20, 3
 
-// printCallChanges prints the changes of calls. In a long list, the calls of declared clients share a line if
+// PrintCallChanges prints the changes of calls. In a long list, the calls of declared clients share a line if
 // they change alike. Other callers keep their lines, because these are the ones that a reviewer must not miss.
-func printCallChanges(out io.Writer, changes []response.CallChange) {
+func PrintCallChanges(out io.Writer, changes []response.CallChange) {
 	effects, byEffect := make([]string, len(changes)), map[string][]*response.CallChange{}
 	for i := range changes {
 		if effects[i] = sharedEffect(&changes[i]); effects[i] != "" && len(changes) > maxCallLines {

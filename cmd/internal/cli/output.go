@@ -121,17 +121,22 @@ func WriteRow(w io.Writer, cells ...any) {
 		if p, ok := c.(intent.Path); ok {
 			c = document.Name(p)
 		}
-		texts[i] = strings.Map(func(r rune) rune {
-			if unicode.IsControl(r) {
-				return ' '
-			}
-			return r
-		}, fmt.Sprint(c))
+		texts[i] = Printable(fmt.Sprint(c))
 		if texts[i] == "" || c == nil {
 			texts[i] = "-"
 		}
 	}
 	fmt.Fprintln(w, strings.Join(texts, "\t"))
+}
+
+// Printable replaces control characters with spaces.
+func Printable(text string) string {
+	return strings.Map(func(r rune) rune {
+		if unicode.IsControl(r) {
+			return ' '
+		}
+		return r
+	}, text)
 }
 
 // FormatTime is a time as a cell, "" for the zero time.

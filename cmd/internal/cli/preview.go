@@ -61,7 +61,7 @@ func PrintEffects(out io.Writer, p *response.Preview) error {
 	if len(p.Traffic)+len(p.Drains)+len(p.Notes) > 0 {
 		fmt.Fprintln(out, "calls")
 	}
-	printCallChanges(out, p.Traffic)
+	PrintCallChanges(out, p.Traffic)
 	for _, note := range p.Notes {
 		fmt.Fprintf(out, "  ! %s\n", note)
 	}

@@ -3,6 +3,7 @@ package clustercmd
 import (
 	"fmt"
 	"io"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -14,13 +15,15 @@ const quarantineLong = `Shut out a cluster that was stolen or broken into, in on
 and its connections close. The other clusters no longer call it, or admit its trust domain. No rollout waits for it.
 The cluster keeps the configuration that it has.
 
-The command lists the private keys that the cluster has had: replace them. Run it again to see which are still in use.`
+The command lists the clusters that must enforce the quarantine and have not confirmed it yet. It also lists the private
+keys that the cluster has had: replace them. Run the command again to see what remains.`
 
 const releaseLong = `End the quarantine of a cluster. Its apps are placed there again, and its role bindings count again.
 Its old certificates and join tokens stay revoked: approve its agent, or start that with a new join token.`
 
 func newQuarantine(conn *cli.Connection) *cobra.Command {
-	return cli.TakeCluster(conn, &cobra.Command{
+	f := cli.FormatTable
+	cmd := &cobra.Command{
 		Use:     "quarantine CLUSTER",
 		Short:   "Shut out a stolen cluster, and list the keys that it had",
 		Long:    quarantineLong,
@@ -36,13 +39,21 @@ func newQuarantine(conn *cli.Connection) *cobra.Command {
 				return err
 			}
 			defer cli.PrintWarnings(cmd.ErrOrStderr(), done.Warnings)
-			return cli.PrintValue(cmd.OutOrStdout(), cli.FormatTable, done, func(w io.Writer) { writeQuarantine(w, done) })
+			return cli.PrintValue(cmd.OutOrStdout(), f, done, func(w io.Writer) { writeQuarantine(w, done) })
 		},
-	})
+	}
+	cli.AddOutputFlag(cmd, &f, "The output format.")
+	return cli.TakeCluster(conn, cmd)
 }
 
 func writeQuarantine(w io.Writer, q response.Quarantine) {
 	fmt.Fprintf(w, "%s is quarantined since %s.\n", q.Cluster, cli.FormatTime(q.Since))
+	if len(q.Unconfirmed) > 0 {
+		fmt.Fprintf(w, "Not confirmed yet by %s. Run this command again to check.\n", strings.Join(q.Unconfirmed, ", "))
+		cli.PrintGroupHint(w, q.ClusterGroups)
+	} else {
+		fmt.Fprintln(w, "Every cluster that must enforce the quarantine has confirmed it.")
+	}
 	switch {
 	case len(q.Keys) > 0:
 		fmt.Fprintln(w, "Revoke the certificates of these private keys, and replace those that are still in use:")

@@ -71,7 +71,7 @@ func ReadStatus(ctx context.Context, c *client.Client, path intent.Path) (status
 	case !hasDeliveryStatus(kind):
 		return nil, nil, cli.Usagef("%s is delivered to no cluster, so it has no status", document.Name(path))
 	}
-	s, err := c.IntentStatus(ctx, path, false)
+	s, err := c.IntentStatus(ctx, path, "", false)
 	return s, func(w io.Writer) { writeIntentStatus(w, &s) }, err
 }
 
@@ -203,8 +203,6 @@ func writeExtraneous(w io.Writer, r *response.AgentStatus) {
 	}
 }
 
-var pendingEffects = map[intent.Effect]string{intent.Created: "create", intent.Replaced: "update", intent.Deleted: "delete"}
-
 // writePending prints the changes that a cluster lacks. Its state says if it has confirmed nothing.
 func writePending(w io.Writer, p *response.PendingChanges) {
 	switch {
@@ -215,14 +213,17 @@ func writePending(w io.Writer, p *response.PendingChanges) {
 		return
 	}
 	fmt.Fprintf(w, "\nThe cluster has last confirmed revision %s.\n", p.ConfirmedRevision)
-	if len(p.Objects) > 0 {
-		cli.WriteRow(w, "PENDING", "KIND", "NAMESPACE", "NAME")
+	if p.HasTooManyCalls {
+		fmt.Fprintln(w, "The pending changes affect too many calls to list.")
+	} else if len(p.Calls) > 0 {
+		fmt.Fprintln(w, "Once it has the pending changes:")
+		cli.PrintCallChanges(w, p.Calls)
 	}
-	for _, o := range p.Objects {
-		cli.WriteRow(w, pendingEffects[o.Effect], o.Kind, o.Namespace, o.Name)
+	if len(p.Intents) > 0 {
+		fmt.Fprintln(w, "Intents with pending changes:")
 	}
-	if p.More > 0 {
-		fmt.Fprintf(w, "and %d more\n", p.More)
+	for _, path := range p.Intents {
+		fmt.Fprintln(w, " ", document.Name(path))
 	}
 }
 

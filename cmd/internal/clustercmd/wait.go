@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"net/url"
 	"slices"
@@ -23,15 +24,20 @@ import (
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
-const waitLong = `Wait until each cluster has the objects of an intent, or until no cluster has them any longer.
+const waitLong = `Wait until an intent meets a condition on each cluster:
 
-A cluster is in sync when its istiod has acknowledged the objects of the intent, or its installer has
-applied them. Behind an agent, the agent has to report that istiod has them: until then the cluster is Sent or
-Unverified. The command fails as soon as a cluster rejects an object, and when the time is over. Then it prints the
-status of the intent.
+  ready     The intent is in sync, and neither Degraded nor Progressing. This is the default. The command names the
+            clusters whose health is Unknown, such as those without an agent.
+  in-sync   Istiod has the objects of the intent, or the installer has applied them. Health is ignored.
+  healthy   The intent is in sync and Healthy. A cluster without an agent never meets this condition.
+  deleted   The intent is deleted, and the clusters have confirmed that. The command fails for an object that neither
+            exists nor has a deletion in the history.
 
---for=deleted waits until the intent is deleted, and each cluster has confirmed that. A cluster that is disconnected or
-holds the update back has not. The command fails for an object that neither exists nor has a deletion in the history.
+The command fails as soon as a cluster rejects an object. It keeps waiting while a cluster is Degraded, because pods may
+still be on their way. After the timeout it prints the status of the intent, and fails with the cause.
+
+--skip-offline doesn't wait for clusters that are disconnected or have never connected, and lists them. Except with
+--for=deleted, at least one cluster must still meet the condition.
 
 The command covers all that is within the object: the clients, access points and routes of a service, or the intents
 of a group or a project.
@@ -40,19 +46,20 @@ of a group or a project.
 
 func newWait(conn *cli.Connection) *cobra.Command {
 	var condition string
+	var skipOffline bool
 	var limit time.Duration
 	resolver := cli.NewResolver(conn, response.DeletedAsLastResort)
 	cmd := &cobra.Command{
 		Use:   "wait KIND NAME",
-		Short: "Wait until an intent has arrived everywhere, or is gone everywhere",
+		Short: "Wait until an intent is ready everywhere, or is gone everywhere",
 		Long:  waitLong,
 		Example: "  meshwright wait service catalog\n" +
-			"  meshwright wait group prod --timeout 2m\n" +
+			"  meshwright wait group prod --timeout 2m --skip-offline\n" +
 			"  meshwright wait --for=deleted project shop",
 		Args: cobra.RangeArgs(1, 2),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if condition != "in-sync" && condition != "deleted" {
-				return cli.Usagef("--for %q: must be in-sync or deleted", condition)
+			if condition != "deleted" && !slices.Contains(response.WaitConditions, response.WaitCondition(condition)) {
+				return cli.Usagef("--for %q: must be ready, in-sync, healthy or deleted", condition)
 			}
 			if condition == "deleted" {
 				resolver.Deleted = response.WithDeleted
@@ -61,7 +68,7 @@ func newWait(conn *cli.Connection) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if condition == "in-sync" && !hasDeliveryStatus(path.Kind()) {
+			if condition != "deleted" && !hasDeliveryStatus(path.Kind()) {
 				return cli.Usagef("a %s is delivered to no cluster: only --for=deleted can wait for it", path.Kind().Noun())
 			}
 			config, err := conn.Config()
@@ -75,13 +82,17 @@ func newWait(conn *cli.Connection) *cobra.Command {
 			}
 			ctx, cancel := context.WithTimeout(cmd.Context(), limit)
 			defer cancel()
+			w := waiter{client: c, path: path, condition: response.WaitCondition(condition), skipOffline: skipOffline, stderr: cmd.ErrOrStderr()}
+			if condition == "deleted" {
+				w.condition, w.forDeletion = response.WaitInSync, true
+			}
 			if hasDeliveryStatus(path.Kind()) {
-				err = waitForClusters(ctx, c, path, condition == "deleted", cmd.ErrOrStderr())
+				err = w.wait(ctx)
 			} else {
 				err = waitUntilDeleted(ctx, c, path)
 			}
 			if errors.Is(ctx.Err(), context.DeadlineExceeded) && err != nil {
-				return fmt.Errorf("%s is not %s after %s", document.Name(path), strings.ReplaceAll(condition, "-", " "), limit)
+				return fmt.Errorf("%s is not %s after %s%s", document.Name(path), strings.ReplaceAll(condition, "-", " "), limit, w.explainTimeout(cmd.Context()))
 			}
 			if err == nil {
 				fmt.Fprintf(cmd.OutOrStdout(), "%-9s %s\n", condition, document.Name(path))
@@ -89,60 +100,111 @@ func newWait(conn *cli.Connection) *cobra.Command {
 			return err
 		},
 	}
-	cmd.Flags().StringVar(&condition, "for", "in-sync", "The condition to wait for: `in-sync|deleted`.")
+	cmd.Flags().StringVar(&condition, "for", "ready", "The condition to wait for: `ready|in-sync|healthy|deleted`.")
+	cmd.Flags().BoolVar(&skipOffline, "skip-offline", false, "List offline clusters instead of waiting for them.")
 	cmd.Flags().DurationVar(&limit, "timeout", 30*time.Second, "How long to wait.")
 	return resolver.AddTo(cmd)
 }
 
-// waitForClusters asks for the status of an intent until each cluster has it, or with forDeletion until
-// none has. The server holds the status back until it is final, or for about a minute.
-func waitForClusters(ctx context.Context, c *client.Client, path intent.Path, forDeletion bool, stderr io.Writer) error {
-	for wait := false; ; {
-		status, err := c.IntentStatus(ctx, path, wait)
-		if wait = !forDeletion || status.Deleted != nil; err == nil && !wait {
-			if err = waitForDeleteEvent(ctx, c, path, status.Revision); err == nil {
-				continue
-			}
-		}
+// A waiter waits for the clusters of one intent.
+type waiter struct {
+	client      *client.Client
+	path        intent.Path
+	condition   response.WaitCondition
+	forDeletion bool
+	skipOffline bool
+	stderr      io.Writer
+}
+
+// wait asks for the status until it is final. The server holds each request but the first for up to a minute.
+func (w *waiter) wait(ctx context.Context) error {
+	for held := response.WaitCondition(""); ; {
+		status, err := w.client.IntentStatus(ctx, w.path, held, w.skipOffline)
 		if err != nil {
-			if errors.Is(ctx.Err(), context.DeadlineExceeded) {
-				printLatestStatus(ctx, c, path, stderr)
-			}
 			return err
 		}
-		switch {
-		case forDeletion && status.IsFinal():
-			for _, warning := range status.Warnings {
-				cli.PrintWarnings(stderr, []string{warning.Message})
+		held = w.condition
+
+		switch progress := status.Progress(w.condition); {
+		case w.forDeletion && status.Deleted == nil:
+			held = ""
+			if err := waitForDeleteEvent(ctx, w.client, w.path, status.Revision); err != nil {
+				return err
 			}
-			return nil
-		case forDeletion:
-		case status.Deleted != nil:
-			printStatus(stderr, &status)
-			return fmt.Errorf("%s is deleted: wait for it with --for=deleted", document.Name(path))
-		case slices.ContainsFunc(status.Clusters, response.IntentDelivery.HasFailed):
-			printStatus(stderr, &status)
-			return fmt.Errorf("%s has failed on a cluster", document.Name(path))
-		case status.IsFinal():
-			if status.Message != "" {
-				fmt.Fprintln(stderr, status.Message)
-			}
+		case !w.forDeletion && status.Deleted != nil:
+			printStatus(w.stderr, &status)
+			return fmt.Errorf("%s is deleted: wait for it with --for=deleted", document.Name(w.path))
+		case len(progress.Failed) > 0:
+			printStatus(w.stderr, &status)
+			return fmt.Errorf("%s has failed on a cluster", document.Name(w.path))
+		case progress.IsFinal():
+			w.printCaveats(&status, progress)
 			return nil
 		}
 	}
+}
+
+// printCaveats prints what a successful wait has not established.
+func (w *waiter) printCaveats(status *response.IntentStatus, progress response.WaitProgress) {
+	for _, d := range progress.Skipped {
+		fmt.Fprintln(w.stderr, "warning: skipped", describeUnmet(d))
+	}
+	if w.forDeletion {
+		for _, warning := range status.Warnings {
+			cli.PrintWarnings(w.stderr, []string{warning.Message})
+		}
+		return
+	}
+	if status.Message != "" {
+		fmt.Fprintln(w.stderr, status.Message)
+	}
+
+	unknown := map[string][]string{} // clusters by the reason
+	for _, d := range progress.Done {
+		if d.Health.State == response.StateUnknown && w.condition == response.WaitReady {
+			unknown[d.Health.Message] = append(unknown[d.Health.Message], d.Cluster)
+		}
+	}
+	for _, reason := range slices.Sorted(maps.Keys(unknown)) {
+		fmt.Fprintf(w.stderr, "health is Unknown on %s: %s\n", strings.Join(unknown[reason], ", "), reason)
+	}
+}
+
+// describeUnmet names a cluster that doesn't meet the condition, and says why.
+func describeUnmet(d response.IntentDelivery) string {
+	if d.IsOffline {
+		d.Cluster += " (offline)"
+	}
+	name, c := "sync", d.Sync
+	if c.State == response.StateInSync {
+		name, c = "health", d.Health
+	}
+	return strings.TrimSuffix(fmt.Sprintf("%s: %s is %s: %s", d.Cluster, name, c.State, cli.Printable(c.Message)), ": ")
 }
 
 // latestStatusTimeout limits the request that says why the time is over.
 const latestStatusTimeout = 15 * time.Second
 
-// printLatestStatus asks for the status once more after the deadline of ctx, and prints it. The
-// last response may be a minute old, and lack the reason.
-func printLatestStatus(ctx context.Context, c *client.Client, path intent.Path, w io.Writer) {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), latestStatusTimeout)
-	defer cancel()
-	if status, err := c.IntentStatus(ctx, path, false); err == nil {
-		printStatus(w, &status)
+// explainTimeout prints the status, and returns the cause as a suffix for the error, or "". It asks the server
+// again, because the last response may be a minute old.
+func (w *waiter) explainTimeout(ctx context.Context) string {
+	if !hasDeliveryStatus(w.path.Kind()) {
+		return ""
 	}
+	ctx, cancel := context.WithTimeout(ctx, latestStatusTimeout)
+	defer cancel()
+	status, err := w.client.IntentStatus(ctx, w.path, "", w.skipOffline)
+	if err != nil {
+		return ""
+	}
+	printStatus(w.stderr, &status)
+
+	awaited := status.Progress(w.condition).Awaited
+	if len(awaited) == 0 || w.forDeletion && status.Deleted == nil {
+		return ""
+	}
+	degraded := slices.IndexFunc(awaited, func(d response.IntentDelivery) bool { return d.Health.State == response.StateDegraded })
+	return ": " + describeUnmet(awaited[max(degraded, 0)])
 }
 
 func printStatus(w io.Writer, status *response.IntentStatus) {

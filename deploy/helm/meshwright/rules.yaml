@@ -95,14 +95,22 @@ groups:
           summary: "In {{ $value }} clusters, nothing shows that the configuration is in effect."
           description: "An agent has no istiod or can't ask it, or no installer has reported. `meshwright status` names the clusters and the reasons."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#a-cluster-is-unverified
-      - alert: MeshwrightClusterMisconfigured
-        expr: max without (instance, pod) (meshwright_fleet_cluster_states{state="Misconfigured"}) > 0
+      - alert: MeshwrightClusterDegraded
+        expr: max without (instance, pod) (meshwright_fleet_cluster_health{state="Degraded"}) > 0
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "In {{ $value }} clusters, calls fail because of Istio's settings, a gateway or an app."
+          summary: "In {{ $value }} clusters, calls fail or bypass a policy."
           description: "`meshwright status` names the clusters, and `meshwright doctor` the causes and their fixes."
-          runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#a-cluster-is-misconfigured
+          runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#a-cluster-is-degraded
+      - alert: MeshwrightMeshCAExpires
+        expr: min without (instance, pod) (meshwright_fleet_mesh_ca_expiration_timestamp_seconds > 0) - time() < 14 * 86400
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "The mesh CA of a cluster expires in {{ $value | humanizeDuration }}."
+          description: "New connections between its pods will then fail. `meshwright doctor` of that cluster has the finding CAExpiry."
+          runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#a-cluster-is-degraded
       - alert: MeshwrightClusterDisconnected
         expr: max without (instance, pod) (meshwright_fleet_disconnected_clusters{longer_than="1h"}) > 0
         for: 5m

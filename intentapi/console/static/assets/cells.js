@@ -55,7 +55,7 @@ function drawCell(context, x, y, size, state, color, style) {
     context.lineTo(x + 1, y + size - 1);
     context.lineTo(x + size - 1, y + size - 1);
     context.fill();
-  } else if (state === 'Misconfigured') { // a slash
+  } else if (state === 'Degraded') { // a slash
     context.moveTo(x + 1, y + size - 1);
     context.lineTo(x + size - 1, y + 1);
     context.stroke();

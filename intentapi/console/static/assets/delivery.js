@@ -2,7 +2,8 @@
 
 import { get } from './api.js';
 import { ago, clusterGroup, count, failure, fill, h, panel, sentence } from './dom.js';
-import { badge } from './fleet.js';
+import { badges } from './fleet.js';
+import { messageOf } from './fleetstate.js';
 import { describePath, operationPath } from './intents.js';
 
 /** Shows the status of an intent on each edge. */
@@ -13,9 +14,11 @@ export function deliveryPanel(status) {
   };
   const objects = (list) => h('details.more', h('summary', `${count(list.length, 'object')} still in force`),
     h('ul', list.map(({ kind, namespace, name }) => h('li', `${kind} ${namespace}/${name}`))));
-  return panel('Delivery', status.message && h('p', status.deleted ? `${sentence(status.message)}.` : status.message),
-    h('ul.delivery', status.clusters.map(({ cluster, state, message, problems, stillInForce }) => h('li',
-      link(cluster), badge(state), (message || problems.length > 0) && h('p.faint', problems[0]?.message ?? message), stillInForce && objects(stillInForce)))));
+  return panel('Status', status.message && h('p', status.deleted ? `${sentence(status.message)}.` : status.message),
+    h('ul.delivery', status.clusters.map((row) => h('li', link(row.cluster), badges(row),
+      h('p.faint', row.problems[0]?.message ?? messageOf(row)),
+      row.findings?.map(({ level, check, message, fix }) => h('p', h('b', `${level}: ${check}. `), message, ' ', fix)),
+      row.stillInForce && objects(row.stillInForce)))));
 }
 
 /** Returns the URL of the page that follows the deletion of an intent. */

@@ -2,9 +2,9 @@
 // it has.
 
 import { clusterPath, get, request } from './api.js';
-import { ago, count, failure, fill, h, icon, panel, table } from './dom.js';
-import { badge } from './fleet.js';
-import { fleet, onFleetChange } from './fleetstate.js';
+import { ago, count, failure, fill, h, icon, panel, sentence, table } from './dom.js';
+import { badge, badges } from './fleet.js';
+import { fleet, messageOf, onFleetChange } from './fleetstate.js';
 import { intentLink, operationPath } from './intents.js';
 import { callList, clusterPlan } from './plan.js';
 import { toYAML } from './yaml.js';
@@ -22,8 +22,6 @@ function findings(status, items) {
   const found = [];
   const add = (severity, title, message, intents = []) => found.push(h(`li.notice.${severity}`, icon(severity === 'refused' ? 'cross' : 'warning'),
     h('div', h('strong', title), message && h('p', message), intents.length > 0 && listIntents(intents))));
-  if (status.state === 'Quarantined') add('refused', 'The edge is quarantined', status.message);
-  if (status.state === 'Unverified') add('warned', 'Nothing shows that the configuration is in effect', status.message);
   for (const type of status.types) {
     if (!type.rejected) continue;
     const named = items.filter(({ kind, metadata }) => kind === kindOf(type.type) && type.rejected.message.includes(metadata.name));
@@ -44,7 +42,7 @@ function findings(status, items) {
   if (installer?.error) add('warned', 'The agent can’t apply objects', installer.error);
   for (const repair of installer?.repairs ?? []) add('warned', `${objectName(repair)} was repaired`, `${repair.message}, and restored at ${repair.at}`, originsOfNamed(items, repair));
   for (const { level, check, message, fix, intent } of status.findings ?? []) {
-    found.push(h(`li.notice.${level === 'Error' ? 'refused' : 'warned'}`, icon({ Error: 'cross', Unknown: 'question' }[level] ?? 'warning'),
+    found.push(h(`li.notice.${{ Error: 'refused', Info: 'plain' }[level] ?? 'warned'}`, icon({ Error: 'cross', Progressing: 'clock', Unknown: 'question', Info: 'dot' }[level] ?? 'warning'),
       h('div', h('strong', `${level}: ${check}`), h('p', message), fix && h('p', fix), intent !== clusterPath(status.cluster) && h('p.intents', 'Needed by the ', intentLink(intent)))));
   }
   for (const problem of status.problems) add('refused', 'An intent could not be carried out', problem.message, [problem.intent]);
@@ -71,7 +69,7 @@ function delivery(status, items) {
   if (status.installer) {
     rows.push(h('tr', h('th', { scope: 'row' }, 'Bundle, by the installer'), h('td', badge(status.installer.state)), h('td', '–'), h('td', ago(status.installer.at))));
   }
-  const reason = status.state === 'Quarantined' ? 'it is quarantined' : 'no intent concerns it';
+  const reason = status.sync.state === 'Quarantined' ? 'it is quarantined' : 'no intent concerns it';
   return rows.length ? table('Delivery by kind', ['Kind', 'State', 'Sent', 'Acknowledged'], rows) : h('p.faint', `Nothing is sent to this edge: ${reason}.`);
 }
 
@@ -109,14 +107,10 @@ const longestList = 200;
 /** Returns the revision whose objects an edge has instead of the current ones, or 0 if it has those or nobody knows. */
 const earlierRevision = ({ pending }) => (pending && !pending.message ? pending.confirmedRevision : 0);
 
-const pendingEffects = { created: 'Create', replaced: 'Update', deleted: 'Delete' };
-
 /** Lists the changes that an edge has not confirmed. */
-function pendingPanel({ objects, more }) {
-  const hidden = (more ?? 0) + Math.max(0, objects.length - longestList);
-  return panel('Pending changes', table('Objects that are pending', ['Change', 'Object'], objects.slice(0, longestList).map((object) => h('tr',
-    h('td', pendingEffects[object.effect]), h('th', { scope: 'row' }, objectName(object))))), hidden > 0 && h('p.faint', `and ${count(hidden)} more`));
-}
+const pendingPanel = ({ calls = [], tooManyCalls, intents }) => panel('Pending changes',
+  callList(calls.slice(0, longestList)), (tooManyCalls || calls.length > longestList) && h('p.faint', 'There are too many calls to list them all.'),
+  h('p.intents', 'The edge lacks changes to the ', intents.map((path, i) => [i > 0 && ', ', intentLink(path)])));
 
 /** Says which objects the list has, unless the edge has confirmed the current ones. */
 function objectsNote({ pending }) {
@@ -127,18 +121,14 @@ function objectsNote({ pending }) {
 }
 
 function objectList(items, status, text) {
-  const types = Object.fromEntries(status.types.map((type) => [kindOf(type.type), type.state]));
   const words = text.toLowerCase().split(/\s+/).filter(Boolean);
   const found = items.map((object) => ({ object, complaint: complaintAbout(object, status) }))
     .filter(({ object }) => words.every((word) => `${object.kind} ${object.metadata.namespace ?? ''}/${object.metadata.name}`.toLowerCase().includes(word)))
     .sort((a, b) => Boolean(b.complaint) - Boolean(a.complaint));
   return [
     h('ul.objects', found.slice(0, longestList).map(({ object, complaint }) => {
-      const isPending = () => status.pending.more > 0 || status.pending.objects.some((named) => isSame(object, named));
-      const delivered = earlierRevision(status) ? (isPending() ? 'Pending' : 'InSync') : types[object.kind];
-      const state = complaint ? 'Rejected' : delivered;
       const content = h('div');
-      const details = h('details', h('summary', h('b', object.kind), h('span.name', [object.metadata.namespace, object.metadata.name].filter(Boolean).join('/')), state && badge(state)), content);
+      const details = h('details', h('summary', h('b', object.kind), h('span.name', [object.metadata.namespace, object.metadata.name].filter(Boolean).join('/')), complaint && badge('Rejected')), content);
       details.addEventListener('toggle', () => {
         if (details.open && !content.firstChild) fill(content, complaint && h('p', complaint), originsOf(object).length > 0 && listIntents(originsOf(object)), h('pre', { tabindex: 0 }, toYAML(object)));
       });
@@ -237,11 +227,12 @@ export async function render({ main, rest, signal }) {
       isOutdated = false;
       [status, cluster] = await Promise.all([get(operationPath('status', path), signal), get(path, signal)]);
       await Promise.all([loadBundle(), loadConfirmed()]);
-      fill(head, h('p.links', h('a', { href: '/ui/' }, 'Fleet'), h('a', { href: `/ui/services?cluster=${name}` }, 'Services')), h('h1', name, badge(status.state)), cluster.metadata.description && h('p.summary', cluster.metadata.description), facts(status, cluster));
+      fill(head, h('p.links', h('a', { href: '/ui/' }, 'Fleet'), h('a', { href: `/ui/services?cluster=${name}` }, 'Services')), h('h1', name, badges(status)),
+        messageOf(status) && h('p.summary', sentence(messageOf(status))), cluster.metadata.description && h('p.summary', cluster.metadata.description), facts(status, cluster));
       const found = findings(status, bundle.items);
       fill(wrong, found.length > 0 && h('ul.findings', { 'aria-label': 'Problems' }, found));
       fill(left, panel('Delivery', delivery(status, bundle.items)));
-      fill(pending, status.pending?.objects.length > 0 && pendingPanel(status.pending));
+      fill(pending, status.pending?.intents && pendingPanel(status.pending));
       fill(agent, status.agent && agentPanel(status.agent));
       showObjects();
     } while (isOutdated && !signal.aborted);
@@ -252,7 +243,7 @@ export async function render({ main, rest, signal }) {
   let { revision } = fleet;
   const followState = () => {
     const current = fleet.clusters.get(name);
-    if (current === seen && (revision === fleet.revision || current?.state === 'InSync')) return; // an edge that is away keeps its state while it falls behind
+    if (current === seen && (revision === fleet.revision || current?.sync.state === 'InSync')) return; // an edge that is away keeps its state while it falls behind
     seen = current;
     ({ revision } = fleet);
     load().catch((error) => { isLoading = false; if (!signal.aborted) fill(wrong, failure(error)); });

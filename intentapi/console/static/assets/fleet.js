@@ -1,11 +1,9 @@
 // The page Fleet: the problems, and the clusters that have them.
 
 import { ago, compareNames, count, failure, fill, h, icon } from './dom.js';
-import { fleet, onFleetChange, stateNames, states } from './fleetstate.js';
+import { fleet, healthKey, messageOf, onFleetChange, rankOf, stateKeys, stateNames, states } from './fleetstate.js';
 import { drawCells, watchSizes } from './cells.js';
 import { VirtualTable } from './virtualtable.js';
-
-const rank = Object.fromEntries(stateNames.map((name, i) => [name, i]));
 
 /** Returns how the fleet can be grouped: by place, and by each label that an edge has. */
 function groupings(clusters) {
@@ -19,41 +17,47 @@ function groupOf(cluster, by) {
 }
 
 /** The headline: a summary of the problems. */
-function headline(counts, total) {
-  const wrong = total - (counts.InSync ?? 0);
+function headline(clusters) {
+  const total = clusters.length;
+  const wrong = clusters.filter((cluster) => stateKeys(cluster).some((key) => states[key].phrase)).length;
   if (!total) return 'No edge is registered yet';
   if (!wrong) return total === 1 ? 'The only edge is in sync' : `All ${count(total)} edges are in sync`;
   return `${count(wrong)} of ${count(total, 'edge')} ${wrong === 1 ? 'needs' : 'need'} attention`;
 }
 
 function describe(counts) {
-  const parts = stateNames.filter((name) => name !== 'InSync' && counts[name]).map((name) => `${count(counts[name])} ${states[name].phrase(counts[name])}`);
+  const parts = stateNames.filter((name) => states[name].phrase && counts[name]).map((name) => `${count(counts[name])} ${states[name].phrase(counts[name])}`);
   return parts.length > 1 ? `${parts.slice(0, -1).join(', ')} and ${parts.at(-1)}` : parts.join('');
 }
 
 function countStates(clusters) {
   const counts = {};
-  for (const { state } of clusters) counts[state] = (counts[state] ?? 0) + 1;
+  for (const state of clusters.flatMap(stateKeys)) counts[state] = (counts[state] ?? 0) + 1;
   return counts;
 }
 
 /** Returns the badge of a state: a sign and a word, so that it does not depend on color. Sent looks like Pending. */
-export function badge(state) {
+export function badge(state, label = states[state]?.label ?? state) {
   const look = state === 'Sent' ? 'Pending' : state;
-  return h(`span.badge.${look}`, icon(states[look].icon), states[state]?.label ?? state);
+  return h(`span.badge.${look}`, icon(states[look].icon), label);
 }
+
+/** Returns the badges of the sync and health conditions. */
+export const badges = (conditions) => stateKeys(conditions).map((key) => badge(key));
 
 /** The details in the row of a cluster, beside its state. */
 function detail(cluster) {
-  if (cluster.state === 'Disconnected') return h('span', 'last seen ', ago(cluster.since), cluster.message && `; ${cluster.message}`);
-  if (cluster.message) return h('span', { title: cluster.message }, cluster.message);
-  if (cluster.state === 'NeverSeen') return 'has never connected';
+  const message = messageOf(cluster);
+  if (cluster.sync.state === 'Disconnected') return h('span', 'last seen ', ago(cluster.since), message && `; ${message}`);
+  if (message) return h('span', { title: message }, message);
+  if (cluster.sync.state === 'NeverSeen') return 'has never connected';
   return cluster.since && h('span.faint', 'connected ', ago(cluster.since));
 }
 
 function row(cluster) {
   return [
-    h('span', { role: 'cell' }, badge(cluster.state)),
+    h('span', { role: 'cell' }, badge(cluster.sync.state)),
+    h('span', { role: 'cell', title: cluster.health.message }, badge(healthKey(cluster.health), cluster.health.state)),
     h('span.name', { role: 'cell' }, h('a', { href: `/ui/edges/${cluster.cluster}` }, cluster.cluster)),
     h('span.where', { role: 'cell' }, [cluster.region, cluster.zone].filter(Boolean).join(' · ')),
     h('span.detail', { role: 'cell' }, detail(cluster)),
@@ -69,7 +73,7 @@ export function render({ main, query, signal }) {
   const by = h('select', { id: 'by' });
   const groups = h('ul.groups');
   const shown = h('p.shown', { role: 'status' });
-  const list = new VirtualTable('Edges', ['State', 'Edge', 'Place', 'Details'], (cluster) => cluster.cluster, row);
+  const list = new VirtualTable('Edges', ['Sync', 'Health', 'Edge', 'Place', 'Details'], (cluster) => cluster.cluster, row);
   fill(main, h('div.fleet', h('header', title, summary), tiles,
     h('div.columns',
       h('section', { 'aria-label': 'Edges' }, h('div.tools', search, shown), list.element),
@@ -119,10 +123,10 @@ export function render({ main, query, signal }) {
       }
       const card = cards.get(name);
       const counts = countStates(inside);
-      const wrong = stateNames.filter((state) => state !== 'InSync' && counts[state]).map((state) => `${count(counts[state])} ${states[state].label.toLowerCase()}`);
+      const wrong = stateNames.filter((state) => states[state].phrase && counts[state]).map((state) => `${count(counts[state])} ${states[state].label.toLowerCase()}`);
       card.text.textContent = [count(inside.length, 'edge'), ...wrong].join(' · ');
       card.button.setAttribute('aria-pressed', String(chosen.group === name));
-      drawCells(card.canvas, inside.map(({ state }) => state).sort((a, b) => rank[a] - rank[b]));
+      drawCells(card.canvas, inside.map(rankOf).sort((a, b) => a - b).map((rank) => stateNames[rank].replace('Progressing', 'Pending')));
     }
     const items = ordered.map(([name]) => cards.get(name).item);
     if (items.length !== groups.children.length || items.some((item, i) => item !== groups.children[i])) fill(groups, items);
@@ -135,19 +139,19 @@ export function render({ main, query, signal }) {
     }
     const all = [...fleet.clusters.values()];
     const counts = countStates(all);
-    title.textContent = headline(counts, all.length);
+    title.textContent = headline(all);
     summary.textContent = describe(counts);
     showTiles(counts);
     showGroups(all);
     const words = chosen.text.toLowerCase().split(/\s+/).filter(Boolean);
     const matching = all.filter((cluster) => {
-      if (chosen.state && cluster.state !== chosen.state) return false;
+      if (chosen.state && !stateKeys(cluster).includes(chosen.state)) return false;
       if (chosen.group !== null && groupOf(cluster, chosen.by) !== chosen.group) return false;
       if (!words.length) return true;
-      const text = [cluster.cluster, cluster.region, cluster.zone, cluster.message, ...Object.entries(cluster.labels ?? {}).map((pair) => pair.join('='))].join(' ').toLowerCase();
+      const text = [cluster.cluster, cluster.region, cluster.zone, messageOf(cluster), ...Object.entries(cluster.labels ?? {}).map((pair) => pair.join('='))].join(' ').toLowerCase();
       return words.every((word) => text.includes(word));
     });
-    matching.sort((a, b) => rank[a.state] - rank[b.state] || (b.problems ?? 0) - (a.problems ?? 0) || compareNames(a.cluster, b.cluster));
+    matching.sort((a, b) => rankOf(a) - rankOf(b) || (b.problems ?? 0) - (a.problems ?? 0) || compareNames(a.cluster, b.cluster));
     shown.textContent = matching.length === all.length ? '' : `${count(matching.length, 'edge')} shown`;
     list.show(matching);
   };

@@ -2,21 +2,36 @@
 
 import { send, Problem } from './api.js';
 
-/** The states of an edge, the worst first. */
+/** The states of an edge's sync and health conditions, the worst first. Those with a phrase need attention. */
 export const states = {
   Quarantined: { label: 'Quarantined', icon: 'cross', phrase: (n) => `${n === 1 ? 'is' : 'are'} quarantined` },
   Rejected: { label: 'Rejected', icon: 'cross', phrase: (n) => `${n === 1 ? 'rejects' : 'reject'} configuration` },
+  Degraded: { label: 'Degraded', icon: 'cross', phrase: (n) => `${n === 1 ? 'is' : 'are'} degraded` },
   Unverified: { label: 'Unverified', icon: 'question', phrase: (n) => `${n === 1 ? 'is' : 'are'} unverified` },
   Incomplete: { label: 'Incomplete', icon: 'warning', phrase: (n) => `${n === 1 ? 'has' : 'have'} generation problems` },
-  Misconfigured: { label: 'Misconfigured', icon: 'cross', phrase: (n) => `${n === 1 ? 'is' : 'are'} misconfigured` },
   Pending: { label: 'Pending', icon: 'clock', phrase: (n) => `${n === 1 ? 'is' : 'are'} pending` },
   Disconnected: { label: 'Disconnected', icon: 'away', phrase: (n) => `${n === 1 ? 'is' : 'are'} disconnected` },
   NeverSeen: { label: 'Never seen', icon: 'question', phrase: (n) => `${n === 1 ? 'was' : 'were'} never seen` },
   Unknown: { label: 'Unknown', icon: 'question', phrase: (n) => `${n === 1 ? 'is' : 'are'} not known yet` },
-  InSync: { label: 'In sync', icon: 'check', phrase: (n) => `${n === 1 ? 'is' : 'are'} in sync` },
+  Progressing: { label: 'Progressing', icon: 'clock' },
+  InSync: { label: 'In sync', icon: 'check' },
+  HealthUnknown: { label: 'Health unknown', icon: 'question' },
+  Healthy: { label: 'Healthy', icon: 'check' },
 };
 
 export const stateNames = Object.keys(states);
+
+/** Returns the key in states of a health condition. Both conditions have a state Unknown. */
+export const healthKey = ({ state }) => (state === 'Unknown' ? 'HealthUnknown' : state);
+
+/** Returns the keys in states of both conditions. */
+export const stateKeys = ({ sync, health }) => [sync.state, healthKey(health)];
+
+/** Returns the position in states of the worse condition. */
+export const rankOf = (conditions) => Math.min(...stateKeys(conditions).map((key) => stateNames.indexOf(key)));
+
+/** Joins the messages of both conditions, except for that of an unknown health, which every edge without an agent has. */
+export const messageOf = ({ sync, health }) => [sync.message, health.state !== 'Unknown' && health.message].filter(Boolean).join('; ');
 
 /** The known state of the fleet. */
 export const fleet = {

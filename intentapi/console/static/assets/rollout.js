@@ -2,7 +2,7 @@
 
 import { request } from './api.js';
 import { ago, clusterGroup, count, failure, fill, h, icon, panel } from './dom.js';
-import { states } from './fleetstate.js';
+import { healthKey, messageOf, rankOf, stateNames, states } from './fleetstate.js';
 import { intentLink } from './intents.js';
 import { toYAML } from './yaml.js';
 
@@ -24,18 +24,21 @@ const mostListed = 24; // clusters of a step, the worst ones first
 function stepItem(step, i, clusters, groups) {
   const groupOf = (name) => groups.find((group) => group.name === name);
   const size = (names) => names.reduce((sum, name) => sum + (groupOf(name)?.clusters.length ?? 1), 0);
-  const rank = (name) => Object.keys(states).indexOf(clusters[name]?.state);
-  const byState = Map.groupBy(step.clusters.filter((name) => clusters[name]), (name) => clusters[name].state);
+  const rank = (name) => (clusters[name] ? rankOf(clusters[name]) : -1);
+  const tally = (describe) => [...Map.groupBy(step.clusters.filter((name) => clusters[name]), (name) => describe(clusters[name]))]
+    .filter(([text]) => text).map(([text, all]) => `${count(size(all))} ${text.toLowerCase()}`);
+  const totals = [({ sync }) => states[sync.state].label, ({ health }) => states[healthKey(health)].label, ({ evidence }) => evidence && `confirmed by ${evidence}`].flatMap(tally);
   const names = step.clusters.toSorted((a, b) => rank(a) - rank(b));
   const [color, gets] = step.rollbackRevision ? ['Rejected', 'taken back'] : step.startRevision ? ['InSync', 'gets the change'] : ['Unknown', 'not started'];
   const link = (name) => {
-    const { state = 'Unknown', message } = clusters[name] ?? {};
+    const state = stateNames[rank(name)] ?? 'Unknown';
+    const message = clusters[name] && messageOf(clusters[name]);
     const { icon: sign, label } = clusters[name] ? states[state] : { icon: 'dot' };
     if (groupOf(name)) return h('li', clusterGroup(groupOf(name), h(`span.badge.${state}`, { title: message }, icon(sign), label ? `${name}: ${label.toLowerCase()}` : name)));
     return h('li', h(`a.badge.${state}`, { href: `/ui/edges/${name}`, title: message, 'aria-label': label && `${name}, ${label.toLowerCase()}` }, icon(sign), name));
   };
   return h(`li.${color}`,
-    h('p', h('b', `Wave ${step.wave}`), h('span.faint', [` · step ${i + 1}`, count(size(names), 'cluster'), gets, ...[...byState].map(([state, all]) => `${count(size(all))} ${states[state].label.toLowerCase()}`)].join(' · '))),
+    h('p', h('b', `Wave ${step.wave}`), h('span.faint', [` · step ${i + 1}`, count(size(names), 'cluster'), gets, ...totals].join(' · '))),
     h('ul', names.slice(0, mostListed).map(link), names.length > mostListed && h('li.faint', `and ${count(size(names.slice(mostListed)))} others`)));
 }
 

@@ -7,9 +7,9 @@ import { deliveryPanel } from './delivery.js';
 import { failure, fill, h, panel, sentence } from './dom.js';
 import { describePath, operationPath } from './intents.js';
 import { warningList } from './plan.js';
-import { documentPanel, keepCurrent, readRow, stateOf, whenChanged } from './table.js';
+import { documentPanel, healthOf, keepCurrent, readRow, stateOf, whenChanged } from './table.js';
 
-const inHeading = ['Project', 'Group', 'Name', 'Sync', 'Description'];
+const inHeading = ['Project', 'Group', 'Name', 'Sync', 'Health', 'Description'];
 
 const facts = ({ cells }) => h('dl.facts', Object.entries(cells).filter(([name, items]) => items.length && !inHeading.includes(name))
   .map(([name, items]) => h('div', h('dt', name), h('dd', items.join(', ')))));
@@ -36,7 +36,7 @@ export async function render({ main, query, signal }) {
     showDocument(row.document ?? null);
     return row;
   };
-  const loadHead = part(head, readOwnRow, (row) => [h('p.summary', stateOf(row), ' ', row.cells.Description), facts(row),
+  const loadHead = part(head, readOwnRow, (row) => [h('p.summary', stateOf(row), ' ', healthOf(row), ' ', row.cells.Description), facts(row),
     h('p.links', h('a', { href: whyURL({ service: path }) }, 'Explain a call'))]);
   const parts = [ // a deleted service has no calls, but may still be in force
     part(calls, () => readCallers(path, signal), callersPanel),

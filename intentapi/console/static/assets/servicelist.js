@@ -2,7 +2,7 @@
 
 import { compareNames, count, failure, fill, h, panel, table } from './dom.js';
 import { serviceURL } from './intents.js';
-import { keepCurrent, readRows, stateOf, whenChanged } from './table.js';
+import { healthOf, keepCurrent, readRows, stateOf, whenChanged } from './table.js';
 
 const mostRows = 100;
 const mostItems = 3; // of a cell
@@ -12,7 +12,7 @@ const sortKey = ({ cells }) => [cells.Project, cells.Group, cells.Name].join(' '
 const abbreviate = (items) => items.slice(0, mostItems).join(', ') + (items.length > mostItems ? ` and ${count(items.length - mostItems)} more` : '');
 
 const serviceRow = (row) => h('tr', h('th', { scope: 'row' }, h('a', { href: serviceURL(row.path) }, row.cells.Name)),
-  columns.map((name) => h('td', abbreviate(row.cells[name]))), h('td', stateOf(row)), h('td', row.cells.Health));
+  columns.map((name) => h('td', abbreviate(row.cells[name]))), h('td', stateOf(row)), h('td', healthOf(row)));
 
 /**
  * Returns the panel, and a function that applies the filters again. It shows the services whose cells have all words of the

@@ -3,6 +3,7 @@
 import { get, request } from './api.js';
 import { h, icon, panel, sentence } from './dom.js';
 import { badge } from './fleet.js';
+import { healthKey } from './fleetstate.js';
 import { operationPath } from './intents.js';
 
 /** Gives each row its cells by the names of their columns. */
@@ -31,6 +32,13 @@ export async function readRow(kind, path, signal) {
 export function stateOf({ state, cells }) {
   const [text] = cells.Sync;
   return state ? [badge(state), h('span.faint', text.slice(state.length))] : h('span.badge.Unknown', icon('question'), sentence(text));
+}
+
+/** Shows the health of a row in the same way. */
+export function healthOf({ cells: { Health: [text] } }) {
+  if (!text) return null;
+  const [state] = text.split(' ');
+  return [badge(healthKey({ state })), h('span.faint', text.slice(state.length))];
 }
 
 /** Shows a document in the short form. */

@@ -3,7 +3,8 @@
 import { get } from './api.js';
 import { callersPanel, describe, readCallers, verdictBadge, whyURL } from './callers.js';
 import { count, failure, fill, h, icon, panel, sentence, table } from './dom.js';
-import { fleet } from './fleetstate.js';
+import { badge } from './fleet.js';
+import { fleet, healthKey } from './fleetstate.js';
 import { describePath, intentLink } from './intents.js';
 import { keepCurrent, readRows, whenChanged } from './table.js';
 
@@ -67,9 +68,9 @@ function describeDestination({ cluster, alike, version, failover }) {
   ].filter(Boolean).join(' ');
 }
 
-function describeConfirmation({ cluster, revision, current, message }) {
+function describeConfirmation({ cluster, revision, current, message, health }) {
   const text = current ? 'has the current configuration' : `has confirmed revision ${revision}, and lacks later changes`;
-  return h('li', clusterLink(cluster), message ? `: ${message}.` : ` ${text}.`);
+  return h('li', clusterLink(cluster), message ? `: ${message}.` : ` ${text}.`, ' ', badge(healthKey(health)));
 }
 
 function verdictSection(e) {

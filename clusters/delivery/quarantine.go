@@ -1,0 +1,54 @@
+package delivery
+
+import (
+	"context"
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/diff"
+)
+
+// UnconfirmedQuarantine lists the clusters that must enforce the quarantine of a cluster, and either have not
+// confirmed it or have proxies that are behind. The list is in path order.
+func (o *Observer) UnconfirmedQuarantine(ctx context.Context, st *state.State, record *intent.Object) []intent.Path {
+	revision, clusters := scopeOfQuarantine(st, record)
+	clusters = slices.DeleteFunc(clusters, func(cluster intent.Path) bool { return st.Get(cluster) == nil || st.IsQuarantined(cluster) })
+	if len(clusters) == 0 {
+		return nil
+	}
+	confirmed, v := o.Acknowledged(ctx, st, clusters...), o.newView(ctx, st, clusters...)
+	return slices.DeleteFunc(clusters, func(cluster intent.Path) bool {
+		if confirmed[cluster] < revision {
+			return false
+		}
+		proxies := v.healthOf(cluster, new(v.xdsStatus(cluster))).Enforcement("")
+		return response.IsReady(response.Condition{State: response.StateInSync}, proxies)
+	})
+}
+
+// scopeOfQuarantine returns the revision at which a quarantine began, and the clusters whose configuration
+// it may have changed. If the history no longer has that write, it returns the record's revision and all clusters.
+func scopeOfQuarantine(st *state.State, record *intent.Object) (revision intent.Revision, clusters []intent.Path) {
+	for e := range st.HistoryOf(record.Path) {
+		if e.Before == nil || e.Revision <= st.HistoryHorizon() {
+			break
+		}
+		if e.Before.IsQuarantined() {
+			continue
+		}
+		after, _ := st.AsOf(e.Revision)
+		before, _ := after.AsOf(e.Revision - 1)
+		d := diff.New(before, after, before.ChangesTo(after, []intent.Path{record.Path}))
+		var affected [][]intent.Path
+		for _, unit := range d.Units() {
+			affected = append(affected, d.Clusters(before, before.Get(unit)))
+		}
+		return e.Revision, slices.Clone(state.UniteClusters(affected...))
+	}
+	for o := range st.List(intent.KindCluster, "") {
+		clusters = append(clusters, o.Path)
+	}
+	return record.Revision(), clusters
+}
