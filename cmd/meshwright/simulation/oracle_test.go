@@ -78,7 +78,7 @@ func (w *world) observe() []status {
 		start, statuses = time.Now(), make([]status, len(w.edges))
 		w.followRollout()
 		for i, e := range w.edges {
-			h.send("GET", "/v2/status/clusters/edge/"+e.name, nil).decode(&statuses[i])
+			h.send("GET", "/v2/status/clusters/edge/"+e.name, nil).decode(&struct{ Sync *status }{&statuses[i]})
 			if statuses[i].State != response.StateInSync {
 				continue
 			}
