@@ -114,18 +114,11 @@ func (e *evidence) bundleRevision() intent.Revision {
 	return e.installer.Revision
 }
 
-// hasCurrentXDS reports whether all istiods had exactly the current snapshot when they last told.
-func (e *evidence) hasCurrentXDS() bool {
-	if e.xds.Connectivity == response.NeverSeen || slices.ContainsFunc(e.xds.Types, isLagging) {
-		return false
-	}
-	return !e.isViaAgent() || e.isReportCurrent && e.agent.IsExact()
-}
-
 // acknowledgedRevision is [Observer.Acknowledged] for one cluster.
 func (e *evidence) acknowledgedRevision(h *history) intent.Revision {
 	revision := e.state.Revision()
-	if e.usesXDS() && !e.hasCurrentXDS() {
+	hasCurrentXDS := e.xds.Connectivity != response.NeverSeen && len(e.sync(scope{isWhole: true, overXDS: resource.XDSTypes})) == 0
+	if e.usesXDS() && !hasCurrentXDS {
 		revision = min(revision, e.xdsRevision())
 	}
 	needsInstaller := e.summary.Delivery == intent.DeliverBundle || e.summary.HasAmbientPods()

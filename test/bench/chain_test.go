@@ -48,7 +48,7 @@ func TestB10(t *testing.T) {
 	run(t, part, ours+", 500 services, 1000 shops", func(r row) {
 		c := &chainHub{r.startNode(), fleettest.Chain{Shops: 1000, MoreServices: 470}}
 		c.store(c.chain.Ops(r)...)
-		c.send("DELETE", c.node.URL()+string(fleettest.ChainGroup)+"?cascade=true&confirm=true", "")
+		c.send("DELETE", c.node.URL()+string(fleettest.ChainGroup)+"?cascade=true", "")
 		c.settle(c.pid)
 		for range 3 {
 			c.measure("a deleted group's status: CPU, ms", 500, func() { c.send("GET", c.node.URL()+document.URLPath("status", fleettest.ChainGroup), "") })
