@@ -37,7 +37,7 @@ func (c Call) Authenticate(ctx context.Context) error {
 // GroupStatus returns the delivery of a group's intents to each cluster.
 func (c Call) GroupStatus(ctx context.Context, group intent.Path) (status *response.IntentStatus, err error) {
 	err = c.run(ctx, intent.KindGroup.Template(), group.Segment(2), func(r *request) (err error) {
-		status, err = r.intentStatus(group)
+		status, err = r.intentStatus(group, false)
 		return err
 	})
 	return status, err

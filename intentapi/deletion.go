@@ -25,7 +25,7 @@ func hasIntent(st *state.State, p intent.Path) bool {
 }
 
 // deletionStatus returns the clusters on which a deleted intent is still in force.
-func (r *request) deletionStatus(p intent.Path) (*response.IntentStatus, error) {
+func (r *request) deletionStatus(p intent.Path, marksOffline bool) (*response.IntentStatus, error) {
 	for _, o := range r.State.ActiveRollouts() {
 		if spec := o.RolloutSpec(); spec.HasProject(p.Project()) && slices.ContainsFunc(spec.Ops, func(op intent.Op) bool { return op.Object != nil && op.Path.IsWithin(p) }) {
 			return nil, intent.Errorf(intent.NotFound, "only rollout %s has %s so far: see the status of the rollout", o.Path.Name(), document.Name(p))
@@ -42,7 +42,7 @@ func (r *request) deletionStatus(p intent.Path) (*response.IntentStatus, error) 
 		Path: p, Revision: r.State.Revision(), Warnings: []response.IntentProblem{},
 		Deleted: &response.Deletion{Revision: last.Revision, At: last.At, By: last.By},
 	}
-	out.Clusters, out.ClusterGroups, out.SilentMembers = r.Delivery.Intent(r.Context, r.State, p, last.Revision, r.CanRead)
+	out.Clusters, out.ClusterGroups, out.SilentMembers = r.Delivery.Intent(r.Context, r.State, p, last.Revision, marksOffline, r.CanRead)
 	out.Message = fmt.Sprintf("it was deleted at revision %s, and is in force on no registered cluster", last.Revision)
 	if len(out.Clusters) > 0 {
 		out.Message = fmt.Sprintf("it was deleted at revision %s, and is still in force on these clusters", last.Revision)

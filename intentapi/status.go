@@ -83,17 +83,9 @@ func getIntentStatus(r *request, p intent.Path, wait response.WaitCondition) (*r
 	if err != nil {
 		return nil, err
 	}
-	read := func() (*response.IntentStatus, error) {
-		status, err := r.intentStatus(p)
-		if err == nil && skipsOffline {
-			r.Delivery.MarkOffline(r.Context, r.State, status)
-		}
-		return status, err
-	}
-
-	status, err := read()
+	status, err := r.intentStatus(p, skipsOffline)
 	if err == nil && wait != "" && !status.Progress(wait).IsFinal() {
-		status, err = r.waitForDelivery(p, wait, read)
+		status, err = r.waitForDelivery(p, wait, skipsOffline)
 	}
 	if err != nil {
 		return nil, err
@@ -110,7 +102,7 @@ const deliveryCheckInterval = 500 * time.Millisecond
 const deliveryPause, maxDeliveryPause = 10, 3 * time.Second
 
 // waitForDelivery returns the status of an intent when it is final, or after HoldTimeout.
-func (r *request) waitForDelivery(p intent.Path, wait response.WaitCondition, read func() (*response.IntentStatus, error)) (*response.IntentStatus, error) {
+func (r *request) waitForDelivery(p intent.Path, wait response.WaitCondition, skipsOffline bool) (*response.IntentStatus, error) {
 	release, err := r.AddWatcher()
 	if err != nil {
 		return nil, err
@@ -134,7 +126,7 @@ func (r *request) waitForDelivery(p intent.Path, wait response.WaitCondition, re
 			return nil, err
 		}
 		start := time.Now()
-		if status, err := read(); err != nil || isLast || status.Progress(wait).IsFinal() {
+		if status, err := r.intentStatus(p, skipsOffline); err != nil || isLast || status.Progress(wait).IsFinal() {
 			return status, err
 		}
 		check.Reset(min(max(deliveryCheckInterval, deliveryPause*time.Since(start)), maxDeliveryPause))
@@ -142,9 +134,9 @@ func (r *request) waitForDelivery(p intent.Path, wait response.WaitCondition, re
 }
 
 // intentStatus returns the delivery of an intent to each cluster now.
-func (r *request) intentStatus(p intent.Path) (*response.IntentStatus, error) {
+func (r *request) intentStatus(p intent.Path, marksOffline bool) (*response.IntentStatus, error) {
 	if !hasIntent(r.State, p) {
-		return r.deletionStatus(p)
+		return r.deletionStatus(p, marksOffline)
 	}
 	object := cmp.Or(r.State.Get(p), &intent.Object{}) // a project has none
 	warnings, err := lint.Warnings(r.Context, r.State, p)
@@ -156,7 +148,7 @@ func (r *request) intentStatus(p intent.Path) (*response.IntentStatus, error) {
 	for _, o := range rolloutsWithin(r.State, p) {
 		out.Warnings = append(out.Warnings, response.IntentProblem{Intent: p, Message: "rollout " + o.Path.Name() + " changes it: the configuration of some clusters differs from the stored one"})
 	}
-	out.Clusters, out.ClusterGroups, out.SilentMembers = r.Delivery.Intent(r.Context, r.State, p, 0, r.CanRead)
+	out.Clusters, out.ClusterGroups, out.SilentMembers = r.Delivery.Intent(r.Context, r.State, p, 0, marksOffline, r.CanRead)
 	out.DNSNames = r.dnsNames(r.servicesAt(p))
 	if p.Kind() == intent.KindService {
 		for _, other := range r.State.IntentsOfService(object) {

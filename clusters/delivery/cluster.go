@@ -143,8 +143,7 @@ func (e *evidence) dataPlaneWarnings() (out []plan.Problem) {
 // message names every reason, so that the worst one does not hide the others.
 func (e *evidence) clusterSync(problems int) response.Condition {
 	var found obstacles
-	isPresent := e.xds.Connectivity == response.Connected || e.hasOnlyInstaller()
-	if isPresent {
+	if e.isOnline() {
 		found = e.sync(e.wholeScope())
 	}
 	found.add(response.StateInSync, cmp.Or(e.explainRefusal(), e.explainRefusedConnection()))
@@ -167,7 +166,7 @@ func (e *evidence) clusterSync(problems int) response.Condition {
 			worst = c.State
 		}
 	}
-	if !isPresent {
+	if !e.isOnline() {
 		worst = response.State(e.xds.Connectivity)
 	}
 	return response.Condition{State: worst, Message: strings.Join(reasons, "; ")}
@@ -195,6 +194,10 @@ func (e *evidence) typeState(t response.TypeStatus) response.State {
 		s.since = t.Acknowledged.Revision
 	}
 	return e.sync(s).worst().State
+}
+
+func (e *evidence) isOnline() bool {
+	return e.xds.Connectivity == response.Connected || e.hasOnlyInstaller()
 }
 
 // hasOnlyInstaller reports whether the cluster takes only bundles, and so never connects. Its installer

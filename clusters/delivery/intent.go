@@ -29,7 +29,8 @@ func isWorse(a, b response.State) bool {
 // Intent returns the delivery of an intent to each cluster or group of equal clusters that it affects, or on
 // which it is still in force. It also returns the members of the groups, and the nodes that did not answer.
 // deletedAt is the revision that deleted the intent, or 0. Only the problems of intents that canRead allows count.
-func (o *Observer) Intent(ctx context.Context, st *state.State, p intent.Path, deletedAt intent.Revision, canRead func(intent.Path) bool) (out []response.IntentDelivery, groups []response.ClusterGroup, silent []string) {
+// With marksOffline, offline clusters are marked, and form their own groups.
+func (o *Observer) Intent(ctx context.Context, st *state.State, p intent.Path, deletedAt intent.Revision, marksOffline bool, canRead func(intent.Path) bool) (out []response.IntentDelivery, groups []response.ClusterGroup, silent []string) {
 	building, cancel := context.WithTimeout(ctx, o.BuildTimeout)
 	defer cancel()
 	o.WaitForBuild(building, st.Revision())
@@ -49,6 +50,8 @@ func (o *Observer) Intent(ctx context.Context, st *state.State, p intent.Path, d
 	var members [][]intent.Path
 	indexes := map[string]int{}
 	for some, d := range q.deliveries(listed) {
+		e := q.classOf(some[0]).evidence
+		d.IsOffline = marksOffline && e != nil && !e.isOnline()
 		key := fmt.Sprint(d)
 		if _, isKnown := indexes[key]; !isKnown {
 			indexes[key], distinct, members = len(distinct), append(distinct, d), append(members, nil)

@@ -126,8 +126,8 @@ func TestWait(t *testing.T) {
 	}
 }
 
-// TestWaitForService checks that a service is in sync only when the clusters have all changes of its document,
-// also the cluster that a deleted client leaves without any object.
+// TestWaitForService checks that a service is in sync only when the clusters have all changes of its document.
+// The cluster of a deleted client enforces nothing, so it need not confirm the deletion.
 func TestWaitForService(t *testing.T) {
 	n := mustStart(t)
 	env, c := cli.Environment{"MESHWRIGHT_SERVER": "http://" + n.RESTAddr()}, newClient(t, n)
@@ -138,7 +138,6 @@ func TestWaitForService(t *testing.T) {
 		{shopClusters() + catalogIn("shop", "prod", readingFrontend), "apply -f -", "shop-10"},
 		{route, "apply -f -", "shop-10"},
 		{"", "delete accesspoint allow-get", "shop-2"},
-		{"", "delete client frontend", "shop-10"},
 	} {
 		mustRun(t, step.stdin, env, strings.Fields(step.line)...)
 		reportBundle(t, c, map[string]string{"shop-2": "shop-10", "shop-10": "shop-2"}[step.last], true)
@@ -146,12 +145,12 @@ func TestWaitForService(t *testing.T) {
 		if !regexp.MustCompile(`edge/` + step.last + ` +Pending `).MatchString(status) {
 			t.Errorf("after %s, %s is not pending:\n%s", step.line, step.last, status)
 		}
-		if step.line == "delete client frontend" {
-			break // the next report would end a draining route, which changes the bundle of shop-2 at a time of its own
-		}
 		reportBundle(t, c, step.last, true)
 		checkLine(t, env, "wait --for=in-sync service catalog", cli.ExitOK, "in-sync   service shop/prod/catalog\n")
 	}
+	mustRun(t, "", env, "delete", "client", "frontend")
+	reportBundle(t, c, "shop-2", true)
+	checkLine(t, env, "wait --for=in-sync service catalog", cli.ExitOK, "in-sync   service shop/prod/catalog\n")
 }
 
 func TestWaitSkipOffline(t *testing.T) {
