@@ -2,6 +2,7 @@ package test
 
 import (
 	"fmt"
+	"maps"
 	"strings"
 	"syscall"
 	"testing"
@@ -78,6 +79,8 @@ func TestReplicasOnSeveralNodes(t *testing.T) {
 	// agree waits until each node has the same states in the status of the fleet and of the deletion.
 	agree := func(want map[string]response.State) {
 		t.Helper()
+		enforcing := maps.Clone(want)
+		delete(enforcing, "edge/shop-2") // the caller need not confirm a revocation
 		for n, node := range store.Nodes {
 			wait.Until(t, fmt.Sprint("the status on node ", n), func() error {
 				var fleet response.FleetStatus
@@ -91,7 +94,7 @@ func TestReplicasOnSeveralNodes(t *testing.T) {
 				for _, c := range deletion.Clusters {
 					inDeletion[c.Cluster] = response.State(strings.Replace(string(c.Sync.State), "Sent", "Pending", 1))
 				}
-				if diff := cmp.Diff([]any{want, want}, []any{inFleet, inDeletion}); diff != "" {
+				if diff := cmp.Diff([]any{want, enforcing}, []any{inFleet, inDeletion}); diff != "" {
 					return fmt.Errorf("(-want +got):\n%s", diff)
 				}
 				return nil

@@ -58,7 +58,7 @@ func TestAgentWithoutIstiod(t *testing.T) {
 	_, body = counterResource(t, 2)
 	rollout := h.StartRollout(t, http.MethodPut, path, body, `{"waves":[{"clusters":["edge/shop-1"]}]}`)
 	wait.Until(t, "the rollout to say why it waits", func() error {
-		if status := h.Run(t, "", "rollout", "status", rollout); !strings.Contains(status, "Progressing") || !strings.Contains(status, "Unverified   "+noIstiod) {
+		if status := h.Run(t, "", "rollout", "status", rollout); !strings.Contains(status, "Progressing") || !strings.Contains(status, "Unverified   Unknown   -          "+noIstiod) {
 			return fmt.Errorf("its status is\n%s", status)
 		}
 		return nil

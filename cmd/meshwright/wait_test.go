@@ -92,7 +92,7 @@ func TestWait(t *testing.T) {
 		t.Fatalf("delete: %+v", got)
 	}
 	got = meshwright("", env, "wait", "--for=deleted", group, "--timeout", "10ms")
-	if got.Code != cli.ExitRefused || !strings.Contains(got.Stderr, "STILL IN FORCE ON") || !strings.HasSuffix(got.Stderr, "group p/ca/v1/g is not deleted after 10ms: edge/a: sync is Pending: still in force: the installer has not applied the current bundle\n") {
+	if got.Code != cli.ExitRefused || !strings.Contains(got.Stderr, "STILL IN FORCE ON") || !strings.HasSuffix(got.Stderr, "group p/ca/v1/g is not deleted after 10ms: edge/a: sync is Pending: still in force: its installer has not applied the bundle\n") {
 		t.Errorf("before the installer has deleted it: %+v", got)
 	}
 	if got := <-start(group); got.Code != cli.ExitRefused || !strings.HasSuffix(got.Stderr, "group p/ca/v1/g is deleted: wait for it with --for=deleted\n") {
