@@ -115,17 +115,17 @@ func TestQuarantinedEdge(t *testing.T) {
 	p.checkAccessibility("a quarantined edge in the dark")
 }
 
-// TestDeletionOnOfflineEdge deletes a client while its edge is away. The pages have to show that the edge
-// still has it, until it returns.
+// TestDeletionOnOfflineEdge deletes a client while the service's edge is away. The pages have to show that
+// the edge still has it, until it returns.
 func TestDeletionOnOfflineEdge(t *testing.T) {
 	node := meshwright.Start(t)
 	node.Run(t, "", "apply", "-f", filepath.Join("..", "..", "deploy", "example", "fleet.yaml"))
-	connectEdge(t, node.XDSAddr(1), "shop-1.edge.example")
-	disconnect := connectEdge(t, node.XDSAddr(1), "shop-2.edge.example")
+	connectEdge(t, node.XDSAddr(1), "shop-2.edge.example")
+	disconnect := connectEdge(t, node.XDSAddr(1), "shop-1.edge.example")
 	node.Run(t, "", "wait", "--for=in-sync", catalog)
 	wait.Until(t, "the edge to confirm its whole configuration", func() error {
 		var status response.ClusterStatus
-		if node.Get(t, "/v2/status/clusters/edge/shop-2", &status); status.Pending != nil || status.Lag.Types > 0 {
+		if node.Get(t, "/v2/status/clusters/edge/shop-1", &status); status.Pending != nil || status.Lag.Types > 0 {
 			return fmt.Errorf("it is %s", status.Sync.State)
 		}
 		return nil
@@ -140,24 +140,24 @@ func TestDeletionOnOfflineEdge(t *testing.T) {
 	p.checkAccessibility("a deletion")
 	wait.Until(t, "the store to have the edge's confirmation", func() error {
 		var status response.ClusterStatus
-		if node.Get(t, "/v2/status/clusters/edge/shop-2", &status); status.Pending == nil || status.Pending.ConfirmedRevision == 0 {
+		if node.Get(t, "/v2/status/clusters/edge/shop-1", &status); status.Pending == nil || status.Pending.ConfirmedRevision == 0 {
 			return fmt.Errorf("its pending changes are %+v", status.Pending)
 		}
 		return nil
 	})
-	p.click("edge/shop-2")
+	p.click("edge/shop-1")
 	p.see("the last one that the edge has confirmed")
 	p.see("Pending changes")
 	p.see("can no longer call catalog.shop.mesh.internal:8080")
-	p.do("an object that only the edge has", "[...document.querySelectorAll('.objects summary')].find((e) => e.textContent.includes('ServiceEntry'))", "")
+	p.do("an object that only the edge has", "[...document.querySelectorAll('.objects summary')].find((e) => e.textContent.includes('frontend-allow'))", "")
 	p.checkAccessibility("an edge that is behind")
-	p.open(node.URL() + "/ui/services?cluster=edge/shop-2")
-	p.see("the last one that edge/shop-2 has confirmed")
+	p.open(node.URL() + "/ui/services?cluster=edge/shop-1")
+	p.see("the last one that edge/shop-1 has confirmed")
 	p.see("frontend calls catalog.shop.mesh.internal:8080")
 
 	p.click("Activity")
 	p.click("client frontend")
 	p.see("is still in force on these clusters")
-	connectEdge(t, node.XDSAddr(1), "shop-2.edge.example")
+	connectEdge(t, node.XDSAddr(1), "shop-1.edge.example")
 	p.see("is in force on no registered cluster")
 }

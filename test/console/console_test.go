@@ -83,11 +83,11 @@ func TestRollout(t *testing.T) {
 	node := startExample(t)
 	p := newPage(t, browser(t), 1400, 900)
 	rollout := node.StartRollout(t, http.MethodPut, catalog,
-		`{metadata: {name: catalog}, spec: {app: catalog, appLabel: app=catalog, serviceName: catalog, port: 8081, targetPort: 8080, protocol: HTTP}}`,
+		`{metadata: {name: catalog}, spec: {app: catalog, appLabel: app=catalog, serviceName: catalog, port: 8081, targetPort: 8081, protocol: HTTP}}`,
 		`{"waves":[{"percent":100}],"soak":"5m"}`)
 	p.open(node.URL() + "/ui/rollouts/" + path.Base(rollout))
 	p.see("wave 1 soaks until")
-	p.see("2 in sync · 2 health unknown · 2 confirmed by acknowledgment")
+	p.see("2 in sync · 2 health unknown · 2 with evidence from acknowledgment")
 	p.checkAccessibility("rollout")
 	p.click("Pause")
 	p.see("it waits to be resumed")
@@ -101,7 +101,7 @@ func TestRollout(t *testing.T) {
 	p.click("Show the impact of losing this edge")
 	p.see("catalog.shop.mesh.internal runs nowhere else, and is lost")
 	p.do("the latest revision", "document.querySelector('.history summary')", "e.click()")
-	p.see("gateway-8081")
+	p.see(`"8081"`)
 	p.checkAccessibility("edge with its history")
 	p.click("Activity")
 	p.see("Rollout 2")

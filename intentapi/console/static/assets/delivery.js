@@ -15,7 +15,7 @@ export function deliveryPanel(status) {
   const objects = (list) => h('details.more', h('summary', `${count(list.length, 'object')} still in force`),
     h('ul', list.map(({ kind, namespace, name }) => h('li', `${kind} ${namespace}/${name}`))));
   return panel('Status', status.message && h('p', status.deleted ? `${sentence(status.message)}.` : status.message),
-    h('ul.delivery', status.clusters.map((row) => h('li', link(row.cluster), badges(row),
+    h('ul.delivery', status.clusters.map((row) => h('li', link(row.cluster), h('span.conditions', badges(row)),
       h('p.faint', row.problems[0]?.message ?? messageOf(row)),
       row.findings?.map(({ level, check, message, fix }) => h('p', h('b', `${level}: ${check}. `), message, ' ', fix)),
       row.stillInForce && objects(row.stillInForce)))));

@@ -109,6 +109,7 @@ const earlierRevision = ({ pending }) => (pending && !pending.message ? pending.
 
 /** Lists the changes that an edge has not confirmed. */
 const pendingPanel = ({ calls = [], tooManyCalls, intents }) => panel('Pending changes',
+  calls.length > 0 && h('p.faint', 'Once the edge has the changes:'),
   callList(calls.slice(0, longestList)), (tooManyCalls || calls.length > longestList) && h('p.faint', 'There are too many calls to list them all.'),
   h('p.intents', 'The edge lacks changes to the ', intents.map((path, i) => [i > 0 && ', ', intentLink(path)])));
 

@@ -27,7 +27,7 @@ function stepItem(step, i, clusters, groups) {
   const rank = (name) => (clusters[name] ? rankOf(clusters[name]) : -1);
   const tally = (describe) => [...Map.groupBy(step.clusters.filter((name) => clusters[name]), (name) => describe(clusters[name]))]
     .filter(([text]) => text).map(([text, all]) => `${count(size(all))} ${text.toLowerCase()}`);
-  const totals = [({ sync }) => states[sync.state].label, ({ health }) => states[healthKey(health)].label, ({ evidence }) => evidence && `confirmed by ${evidence}`].flatMap(tally);
+  const totals = [({ sync }) => states[sync.state].label, ({ health }) => states[healthKey(health)].label, ({ evidence }) => evidence && `with evidence from ${evidence}`].flatMap(tally);
   const names = step.clusters.toSorted((a, b) => rank(a) - rank(b));
   const [color, gets] = step.rollbackRevision ? ['Rejected', 'taken back'] : step.startRevision ? ['InSync', 'gets the change'] : ['Unknown', 'not started'];
   const link = (name) => {
