@@ -32,14 +32,17 @@ var noFacts = []*finding{{
 // Report runs all checks on a cluster.
 func (v *Evaluator) Report(cluster intent.Path, isAgentConnected bool) *Report {
 	r := &Report{cluster: cluster, facts: v.state.Facts(cluster).Facts, findings: noFacts}
+	agent := v.state.AgentStatus(cluster) // each report confirms the facts
 	if r.facts == nil {
+		e := checks{findings: slices.Clip(noFacts)}
+		e.compareClocks(agent.Report)
+		r.findings = e.findings
 		return r
 	}
 
 	// The remaining checks depend on the time or on other clusters.
 	e := *v.cache.checksOf(v.state, cluster, r.facts)
 	e.findings = slices.Clone(e.findings)
-	agent := v.state.AgentStatus(cluster) // each report confirms the facts
 	r.isCurrent = isAgentConnected && v.isReporting(cluster)
 	if !r.isCurrent {
 		e.add(response.LevelUnknown, checkFacts, nil, "Check that the agent runs and reaches its hub.",
