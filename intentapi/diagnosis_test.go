@@ -185,7 +185,7 @@ func TestWriteWarnsOfFacts(t *testing.T) {
 // TestRolloutHealth checks which problems of the basket's pods hold up a rollout.
 func TestRolloutHealth(t *testing.T) {
 	t.Parallel()
-	const passes = "acme/edge-1 confirmed the change"
+	const passes = "acme/edge-1 confirmed the change (evidence: proxies)"
 	own := []string{op("PUT", clientPath+"/access-points/write", `,"body":{"spec":{"action":"ALLOW","url":["/basket"],"access":["POST"]}}`)}
 	absent, rejecting := withProxyProblem(intent.ProxyAbsent, "a"), withProxyProblem(intent.ProxyRejecting, "a")
 	const fails = "acme/edge-1 in wave 1 is degraded since the change: a proxy rejects its configuration"

@@ -92,7 +92,7 @@ func TestWait(t *testing.T) {
 		t.Fatalf("delete: %+v", got)
 	}
 	got = meshwright("", env, "wait", "--for=deleted", group, "--timeout", "10ms")
-	if got.Code != cli.ExitRefused || !strings.Contains(got.Stderr, "STILL IN FORCE ON") || !strings.HasSuffix(got.Stderr, "group p/ca/v1/g is not deleted after 10ms: edge/a: sync is Pending: still in force: the installer has not applied the current bundle\n") {
+	if got.Code != cli.ExitRefused || !strings.Contains(got.Stderr, "STILL IN FORCE ON") || !strings.HasSuffix(got.Stderr, "group p/ca/v1/g is not deleted after 10ms: edge/a: sync is Pending: still in force: its installer has not applied the bundle\n") {
 		t.Errorf("before the installer has deleted it: %+v", got)
 	}
 	if got := <-start(group); got.Code != cli.ExitRefused || !strings.HasSuffix(got.Stderr, "group p/ca/v1/g is deleted: wait for it with --for=deleted\n") {
@@ -126,8 +126,8 @@ func TestWait(t *testing.T) {
 	}
 }
 
-// TestWaitForService checks that a service is in sync only when the clusters have all changes of its document,
-// also the cluster that a deleted client leaves without any object.
+// TestWaitForService checks that a service is in sync only when the clusters have all changes of its document.
+// The deletion of a client waits for the service's cluster, which enforces it.
 func TestWaitForService(t *testing.T) {
 	n := mustStart(t)
 	env, c := cli.Environment{"MESHWRIGHT_SERVER": "http://" + n.RESTAddr()}, newClient(t, n)
@@ -138,7 +138,7 @@ func TestWaitForService(t *testing.T) {
 		{shopClusters() + catalogIn("shop", "prod", readingFrontend), "apply -f -", "shop-10"},
 		{route, "apply -f -", "shop-10"},
 		{"", "delete accesspoint allow-get", "shop-2"},
-		{"", "delete client frontend", "shop-10"},
+		{"", "delete client frontend", "shop-2"},
 	} {
 		mustRun(t, step.stdin, env, strings.Fields(step.line)...)
 		reportBundle(t, c, map[string]string{"shop-2": "shop-10", "shop-10": "shop-2"}[step.last], true)
@@ -147,7 +147,7 @@ func TestWaitForService(t *testing.T) {
 			t.Errorf("after %s, %s is not pending:\n%s", step.line, step.last, status)
 		}
 		if step.line == "delete client frontend" {
-			break // the next report would end a draining route, which changes the bundle of shop-2 at a time of its own
+			break // the end of a draining route changes the bundle of shop-2 at a time of its own
 		}
 		reportBundle(t, c, step.last, true)
 		checkLine(t, env, "wait --for=in-sync service catalog", cli.ExitOK, "in-sync   service shop/prod/catalog\n")
