@@ -2,7 +2,6 @@ package server
 
 import (
 	"context"
-	"encoding/json"
 	"slices"
 
 	"google.golang.org/grpc/codes"
@@ -10,7 +9,6 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
-	"github.com/meshwright/meshwright/clusters/health"
 	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/internal/timeline"
 )
@@ -69,14 +67,16 @@ func (s *Server) recordReport(cluster intent.Path, in *agentpb.ReportRequest) (o
 	if in.Timeline != "" && !s.config.Store.State().Timeline().Includes(timeline.Point{Timeline: in.Timeline, Revision: revision}) {
 		revision = 0 // the number means something else in this store
 	}
+	// The tracker may be flushed between these steps. The facts go first, so that the store never
+	// confirms a configuration while it has facts from before that configuration.
+	tracker.RecordFacts(cluster, in.FactsDigest, facts)
 	if !s.recordInstallation(cluster, in, revision) {
 		return askAgain, nil
 	}
 	tracker.RecordReport(cluster, hash, revision, report)
-	tracker.RecordFacts(cluster, in.FactsDigest, facts)
 	out = &agentpb.ReportResponse{}
 	if in.WorkloadsDigest != "" {
-		workloads, err := json.Marshal(health.Workloads(s.config.Store.State(), cluster))
+		workloads, err := s.workloads.encode(s.config.Store.State(), cluster)
 		if err != nil {
 			return nil, status.Errorf(codes.Internal, "encode the workloads: %v", err)
 		}

@@ -71,7 +71,9 @@ func (s *Server) serveAgent(session *session, send sendFunc, requests <-chan req
 	st := &agentStream{session: session, server: s, send: send}
 	patience := time.NewTimer(s.config.AdmissionTimeout)
 	defer patience.Stop()
+	workloadsCheck := time.Tick(workloadsRecheckFactor * s.config.RecheckInterval)
 	for {
+		needsReport := false
 		select {
 		case <-st.endSignal:
 			return st.endReason
@@ -86,12 +88,17 @@ func (s *Server) serveAgent(session *session, send sendFunc, requests <-chan req
 			watch.Take()
 		case <-st.recheck:
 		case <-st.ready:
+		case <-workloadsCheck:
+			needsReport = st.refused == nil && s.workloads.areOutdated(s.config.Store.State(), st.cluster)
+			if !needsReport {
+				continue
+			}
 		case <-patience.C:
 			if st.subscribed && !st.isCompared {
 				return errNoSnapshot
 			}
 		}
-		if err := st.push(); err != nil {
+		if err := st.push(needsReport); err != nil {
 			return err
 		}
 	}
@@ -147,8 +154,9 @@ func (s *agentStream) handleRejection(message string) {
 	s.sent, s.refused = nil, s.sent
 }
 
-// push sends the agent an update, if it has answered the last checkpoint.
-func (s *agentStream) push() error {
+// push sends the agent an update, if it has answered the last checkpoint. With needsReport it sends a
+// checkpoint even if no resource has changed: the agent reports each new revision, and receives its workloads in return.
+func (s *agentStream) push(needsReport bool) error {
 	if !s.subscribed || s.sent != nil || s.isWaitingForLists() {
 		return nil
 	}
@@ -173,7 +181,7 @@ func (s *agentStream) push() error {
 	if s.server.config.Degraded != nil && s.server.config.Degraded() != nil && (isAnswered || s.connectedWith(snap)) {
 		return errNodeBehind // another node may have more for the agent
 	}
-	if isAnswered {
+	if isAnswered && !needsReport {
 		return nil
 	}
 	if !s.isCompared {

@@ -50,6 +50,8 @@ type Server struct {
 	waitingStreams  map[bool]int          // streams that wait for admission, by whether their client has a credential
 	calls           map[any]int           // unary calls in progress, by cluster or connection
 	sentStates      map[nodeKey]*sentState
+
+	workloads agentWorkloads
 }
 
 // New returns a Server. The error is the one of [Config.Validate].

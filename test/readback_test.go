@@ -64,7 +64,8 @@ func TestReadBack(t *testing.T) {
 		t.Fatal(err)
 	}
 	wait.Until(t, "the report to be complete", func() error {
-		got, err := reader.Compare(t.Context(), snap)
+		result, err := reader.Compare(t.Context(), readback.Target{Snapshot: snap})
+		got := result.Report
 		if err != nil {
 			return err
 		}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"net/url"
 	"time"
@@ -19,13 +20,13 @@ const (
 	maxPageBytes   = 256 << 20
 )
 
-var errNotFound = errors.New("it does not exist")
-
 // apiServer reads objects of Kubernetes' core API. Unlike client-go, it decodes one object of a list
 // at a time, and only the fields that the caller declares. A page of pods has megabytes.
 type apiServer struct {
 	client *http.Client
 	url    *url.URL
+
+	watches map[string]*watch // by path and query
 }
 
 func newAPIServer(config *rest.Config) (*apiServer, error) {
@@ -34,12 +35,12 @@ func newAPIServer(config *rest.Config) (*apiServer, error) {
 		return nil, err
 	}
 	base, _, err := rest.DefaultServerUrlFor(config)
-	return &apiServer{client, base}, err
+	return &apiServer{client: client, url: base, watches: map[string]*watch{}}, err
 }
 
 // read passes the answer for a path below /api/v1 to a function.
-func (s *apiServer) read(ctx context.Context, path string, query url.Values, decode func(*json.Decoder) error) error {
-	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+func (s *apiServer) read(ctx context.Context, path string, query url.Values, timeout time.Duration, decode func(*json.Decoder) error) error {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	u := s.url.JoinPath("api/v1", path)
 	u.RawQuery = query.Encode()
@@ -50,14 +51,12 @@ func (s *apiServer) read(ctx context.Context, path string, query url.Values, dec
 	req.Header.Set("Accept-Encoding", "identity") // inside a cluster, compression costs more than it saves
 	resp, err := s.client.Do(req)
 	if err != nil {
-		return err
+		return errors.Unwrap(err) // without the URL, which differs between attempts
 	}
 	defer resp.Body.Close()
 	switch resp.StatusCode {
 	case http.StatusOK:
 		err = decode(json.NewDecoder(io.LimitReader(resp.Body, maxPageBytes)))
-	case http.StatusNotFound:
-		err = errNotFound
 	case http.StatusForbidden:
 		err = errors.New("it is forbidden: give the agent the ClusterRole of its chart")
 	default:
@@ -69,33 +68,30 @@ func (s *apiServer) read(ctx context.Context, path string, query url.Values, dec
 	return nil
 }
 
-// get decodes one object.
-func (s *apiServer) get(ctx context.Context, path string, object any) error {
-	return s.read(ctx, path, nil, func(d *json.Decoder) error { return d.Decode(object) })
-}
+type listMetadata struct{ Continue, ResourceVersion string }
 
-// list calls a function for each object of a collection that matches a label selector.
-func list[T any](ctx context.Context, s *apiServer, path, selector string, visit func(*T)) error {
-	query := url.Values{"limit": {pageSize}, "labelSelector": {selector}}
+// list calls visit for each object of a collection, and returns the version from which a watch can continue.
+func list[T any](ctx context.Context, s *apiServer, path string, selectors url.Values, visit func(*T)) (version string, err error) {
+	query := url.Values{"limit": {pageSize}}
+	maps.Copy(query, selectors)
 	for {
-		var next string
-		err := s.read(ctx, path, query, func(d *json.Decoder) (err error) {
-			next, err = decodePage(d, visit)
+		var page listMetadata
+		err := s.read(ctx, path, query, requestTimeout, func(d *json.Decoder) (err error) {
+			page, err = decodePage(d, visit)
 			return err
 		})
-		if err != nil || next == "" {
-			return err
+		if err != nil || page.Continue == "" {
+			return page.ResourceVersion, err
 		}
-		query.Set("continue", next)
+		query.Set("continue", page.Continue)
 	}
 }
 
-// decodePage visits the items of a list, and returns the token for its next page.
-func decodePage[T any](d *json.Decoder, visit func(*T)) (next string, err error) {
+// decodePage visits the items of a list, and returns its metadata.
+func decodePage[T any](d *json.Decoder, visit func(*T)) (metadata listMetadata, err error) {
 	if _, err := d.Token(); err != nil {
-		return "", err
+		return metadata, err
 	}
-	var metadata struct{ Continue string }
 	for d.More() {
 		name, err := d.Token()
 		switch {
@@ -108,11 +104,11 @@ func decodePage[T any](d *json.Decoder, visit func(*T)) (next string, err error)
 			err = d.Decode(&json.RawMessage{})
 		}
 		if err != nil {
-			return "", err
+			return metadata, err
 		}
 	}
 	_, err = d.Token() // without the end, the page is incomplete
-	return metadata.Continue, err
+	return metadata, err
 }
 
 func decodeItems[T any](d *json.Decoder, visit func(*T)) error {

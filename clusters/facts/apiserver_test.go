@@ -16,8 +16,7 @@ func FuzzDecodePage(f *testing.F) {
 	f.Add([]byte(`{"kind":"PodList","metadata":{"continue":"next"},"items":[{"metadata":{"labels":{"app":"a"}},"spec":{"containers":[{"name":"discovery","args":["--domain"]}]}}]}`))
 	f.Add([]byte(`{"items":null}`))
 	f.Fuzz(func(t *testing.T, page []byte) {
-		tally := newWorkloadTally(intent.Workload{Selector: "app=a"})
-		visit := func(p *pod) { tally.add(p); p.istiodFacts() }
+		visit := func(p *podObject) { p.summary(); p.istiodFacts() }
 		d := json.NewDecoder(bytes.NewReader(page))
 		if _, err := decodePage(d, visit); err != nil || !bytes.HasPrefix(page, []byte("{")) {
 			return

@@ -1,10 +1,11 @@
 package facts
 
 import (
+	"cmp"
 	"context"
-	"errors"
-	"maps"
+	"net/url"
 	"slices"
+	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
@@ -12,111 +13,118 @@ import (
 
 // metadata has the fields of an object's metadata that facts depend on.
 type metadata struct {
-	Name, Namespace   string
-	Labels            map[string]string
-	DeletionTimestamp string
-	Annotations       struct {
-		Redirection string `json:"ambient.istio.io/redirection"`
+	Name, Namespace, ResourceVersion string
+	Labels                           map[string]string
+	CreationTimestamp                time.Time
+	DeletionTimestamp                string
+	ManagedFields                    []struct{ Time time.Time }
+	Annotations                      struct {
+		Intents       string  `json:"meshwright.io/intents"`
+		Redirection   string  `json:"ambient.istio.io/redirection"`
+		IncludedPorts *string `json:"traffic.sidecar.istio.io/includeInboundPorts"`
+		ExcludedPorts string  `json:"traffic.sidecar.istio.io/excludeInboundPorts"`
 	}
 }
 
-type node struct {
-	Metadata metadata
-	Status   struct {
+func (m metadata) key() string { return m.Namespace + "/" + m.Name }
+
+// header is the part that all objects have.
+type header struct{ Metadata metadata }
+
+func (h header) meta() metadata { return h.Metadata }
+
+type namespaceObject struct{ header }
+
+// namespaceLabels is the summary of a Namespace.
+type namespaceLabels struct{ name, injection, revision, network, waypoint string }
+
+func (n namespaceObject) summary() namespaceLabels {
+	labels := n.Metadata.Labels
+	return namespaceLabels{n.Metadata.Name, labels["istio-injection"], labels[revisionLabel], labels["topology.istio.io/network"], labels[waypointLabel]}
+}
+
+type nodeObject struct {
+	header
+	Status struct {
 		Addresses []struct{ Type, Address string }
 	}
 }
 
-// readFacts returns the facts of the istiods' pods, the nodes and some workloads.
-func (s *apiServer) readFacts(ctx context.Context, workloads []intent.Workload) (*intent.KubernetesFacts, error) {
-	out := &intent.KubernetesFacts{}
-	err := list(ctx, s, "pods", "app=istiod", func(p *pod) {
-		if p.isActive() {
-			out.Istiods = append(out.Istiods, p.istiodFacts())
+type node struct {
+	locality  intent.Locality
+	addresses []string
+}
+
+func (n nodeObject) summary() node {
+	labels := n.Metadata.Labels
+	out := node{locality: intent.Locality{Region: labels["topology.kubernetes.io/region"], Zone: labels["topology.kubernetes.io/zone"]}}
+	for _, a := range n.Status.Addresses {
+		if a.Type != "Hostname" {
+			out.addresses = append(out.addresses, a.Address)
 		}
-	})
-	if err != nil {
-		return nil, err
 	}
-	var nodeAddresses []string
-	err = list(ctx, s, "nodes", "", func(n *node) {
-		labels := n.Metadata.Labels
-		out.Localities = append(out.Localities, intent.Locality{Region: labels["topology.kubernetes.io/region"], Zone: labels["topology.kubernetes.io/zone"]})
-		for _, a := range n.Status.Addresses {
-			if a.Type != "Hostname" {
-				nodeAddresses = append(nodeAddresses, a.Address)
-			}
+	return out
+}
+
+// cluster holds the current objects from which the facts are computed.
+type cluster struct {
+	istiods       []intent.IstiodFacts
+	ztunnels      map[string][]*pod // by node
+	localities    []intent.Locality
+	nodeAddresses []string
+	labels        map[string]namespaceLabels // of all namespaces
+	namespaces    map[string]*namespace      // of the workloads
+}
+
+// readCluster returns the objects that the workloads depend on. It continues after an error, so that all watches keep running.
+func (v *view) readCluster(ctx context.Context, workloads []intent.Workload) (*cluster, error) {
+	c := &cluster{ztunnels: map[string][]*pod{}, labels: map[string]namespaceLabels{}, namespaces: map[string]*namespace{}}
+	istioPods, podsErr := watched[podObject](ctx, v, "pods", url.Values{"labelSelector": {"app in (istiod,ztunnel)"}})
+	for _, p := range activePods(istioPods) {
+		if p.istiod != nil {
+			c.istiods = append(c.istiods, *p.istiod)
+		} else {
+			c.ztunnels[p.node] = append(c.ztunnels[p.node], p)
 		}
-	})
-	if err != nil {
-		return nil, err
 	}
-	out.Istiods, out.Localities, nodeAddresses = distinct(out.Istiods), distinct(out.Localities), distinct(nodeAddresses)
-	byNamespace := map[string][]intent.Workload{}
+
+	nodes, nodesErr := watched[nodeObject](ctx, v, "nodes", nil)
+	for _, n := range nodes {
+		c.localities = append(c.localities, n.locality)
+		c.nodeAddresses = append(c.nodeAddresses, n.addresses...)
+	}
+	c.istiods, c.localities, c.nodeAddresses = distinct(c.istiods), distinct(c.localities), distinct(c.nodeAddresses)
+
+	namespaces, namespacesErr := watched[namespaceObject](ctx, v, "namespaces", nil)
+	for _, n := range namespaces {
+		c.labels[n.name] = n
+	}
+
+	err := cmp.Or(podsErr, nodesErr, namespacesErr)
 	for _, w := range workloads {
-		if field.CheckDNSLabel(w.Namespace) == "" { // the name becomes a part of a URL
-			byNamespace[w.Namespace] = append(byNamespace[w.Namespace], w)
+		if c.namespaces[w.Namespace] != nil || field.CheckDNSLabel(w.Namespace) != "" { // the name becomes a part of a URL
+			continue
 		}
+		services, servicesErr := watched[service](ctx, v, "namespaces/"+w.Namespace+"/services", nil)
+		pods, podsErr := watched[podObject](ctx, v, "namespaces/"+w.Namespace+"/pods", nil)
+		err = cmp.Or(err, servicesErr, podsErr)
+		c.namespaces[w.Namespace] = newNamespace(w.Namespace, workloads, services, activePods(pods))
 	}
-	for _, name := range slices.Sorted(maps.Keys(byNamespace)) {
-		if err := s.readNamespace(ctx, name, byNamespace[name], nodeAddresses, out); err != nil {
-			return nil, err
-		}
-	}
-	return out, nil
+	return c, err
 }
 
-// readNamespace adds the facts of a namespace and its workloads.
-func (s *apiServer) readNamespace(ctx context.Context, name string, workloads []intent.Workload, nodeAddresses []string, out *intent.KubernetesFacts) error {
-	var namespace struct{ Metadata metadata }
-	switch err := s.get(ctx, "namespaces/"+name, &namespace); {
-	case err == nil:
-		labels := namespace.Metadata.Labels
-		out.Namespaces = append(out.Namespaces, intent.NamespaceFacts{Name: name, Injection: labels["istio-injection"], Revision: labels[revisionLabel]})
-	case !errors.Is(err, errNotFound):
-		return err
-	}
-	tallies := make([]*workloadTally, len(workloads))
-	for i, w := range workloads {
-		tallies[i] = newWorkloadTally(w)
-	}
-	err := list(ctx, s, "namespaces/"+name+"/services", "", func(found *service) {
-		for _, t := range tallies {
-			if t.workload.Service == found.Metadata.Name {
-				t.service = found
-			}
-		}
-	})
-	if err != nil {
-		return err
-	}
-	err = list(ctx, s, "namespaces/"+name+"/pods", "", func(p *pod) {
-		if p.isActive() {
-			for _, t := range tallies {
-				t.add(p)
-			}
-		}
-	})
-	for _, t := range tallies {
-		out.Workloads = append(out.Workloads, t.facts(nodeAddresses))
-	}
-	return err
+func activePods(pods []*pod) []*pod {
+	return slices.DeleteFunc(pods, func(p *pod) bool { return p == nil })
 }
 
-// readIstioNamespace adds the mesh's network and root certificates. istiod publishes these in a
-// ConfigMap, so the agent reads no Secret.
-func (s *apiServer) readIstioNamespace(ctx context.Context, name string, out *intent.KubernetesFacts) error {
-	var namespace struct{ Metadata metadata }
-	if err := s.get(ctx, "namespaces/"+name, &namespace); err != nil {
-		return err
+// proxiesOf returns the pods that run the proxies for some pods. The proxy of an ambient pod is its node's ztunnel.
+func (c *cluster) proxiesOf(pods []*pod) (out []*pod) {
+	for _, p := range pods {
+		if p.facts.DataPlane == intent.Ambient {
+			out = append(out, c.ztunnels[p.node]...)
+		} else {
+			out = append(out, p)
+		}
 	}
-	out.Network = namespace.Metadata.Labels["topology.istio.io/network"]
-	var configMap struct{ Data map[string]string }
-	if err := s.get(ctx, "namespaces/"+name+"/configmaps/istio-ca-root-cert", &configMap); err != nil {
-		return err
-	}
-	if out.Roots = fingerprints(configMap.Data["root-cert.pem"]); len(out.Roots) == 0 {
-		return errors.New("the ConfigMap istio-ca-root-cert has no certificate")
-	}
-	return nil
+	return slices.DeleteFunc(out, func(p *pod) bool { return !p.hasStartedProxy })
 }

@@ -5,61 +5,162 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
+
+	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/meshwright/meshwright/api/intent"
 )
 
 const (
 	revisionLabel      = "istio.io/rev"
+	waypointLabel      = "istio.io/use-waypoint"
+	proxyContainer     = "istio-proxy"
 	dnsCaptureVariable = "ISTIO_META_DNS_CAPTURE"
 	dualStackVariable  = "ISTIO_DUAL_STACK"
 )
 
-// pod has the fields of a Pod that facts depend on.
+// A pod that is not ready counts as starting for startGrace after its creation, unless a container has
+// restarted, and for restartGrace after it was last ready.
+const (
+	startGrace   = 5 * time.Minute
+	restartGrace = 30 * time.Second
+)
+
+// pod is the summary of a Pod that runs or is about to run.
 type pod struct {
-	Metadata metadata
-	Spec     struct {
-		ServiceAccountName         string
-		HostNetwork                bool
-		Containers, InitContainers []container
+	id                           string // NAME.NAMESPACE, as istiod names its proxy
+	node                         string
+	labels                       labelSet
+	facts                        intent.PodFacts
+	istiod                       *intent.IstiodFacts // nil for other pods
+	namedPorts                   []containerPort
+	includedPorts, excludedPorts string // the inbound ports that its sidecar captures
+
+	startingUntil   time.Time
+	proxyStartedAt  time.Time // zero unless the proxy is running
+	hasStartedProxy bool      // the proxy is running or in a crash loop
+	isReady         bool
+}
+
+func (p *pod) name() string { return p.id[:strings.LastIndexByte(p.id, '.')] }
+
+// portNumber returns the number of a target port, or 0 if the pod has no port of that name.
+func (p *pod) portNumber(target intstr.IntOrString) int {
+	for _, port := range p.namedPorts {
+		if port.Name == target.StrVal {
+			return port.ContainerPort
+		}
+	}
+	return int(target.IntVal)
+}
+
+// bypassesProxy reports whether the pod has a sidecar that does not capture an inbound port.
+func (p *pod) bypassesProxy(port int) bool {
+	isIn := func(list string) bool {
+		return strings.Contains(","+strings.ReplaceAll(list, " ", "")+",", ","+strconv.Itoa(port)+",")
+	}
+	switch {
+	case p.facts.DataPlane != intent.Sidecar || port == 0:
+		return false
+	case p.includedPorts == "*": // Istio applies exclusions only to the wildcard
+		return isIn(p.excludedPorts)
+	}
+	return !isIn(p.includedPorts)
+}
+
+// podObject has the fields of a Pod that facts depend on.
+type podObject struct {
+	header
+	Spec struct {
+		ServiceAccountName, NodeName string
+		HostNetwork                  bool
+		Containers, InitContainers   []container
 	}
 	Status struct {
 		Phase      string
-		Conditions []condition
+		Conditions []struct {
+			Type, Status       string
+			LastTransitionTime time.Time
+		}
+		ContainerStatuses, InitContainerStatuses []containerStatus
 	}
 }
 
-type condition struct{ Type, Status string }
+type containerStatus struct {
+	Name         string
+	RestartCount int
+	State        struct {
+		Running *struct{ StartedAt time.Time }
+	}
+}
+
+// summary returns nil for a pod that is terminating or has finished.
+func (p podObject) summary() *pod {
+	m := p.Metadata
+	if m.DeletionTimestamp != "" || p.Status.Phase == "Succeeded" || p.Status.Phase == "Failed" {
+		return nil
+	}
+	out := &pod{
+		id: m.Name + "." + m.Namespace, node: p.Spec.NodeName, labels: newSelector(m.Labels).labelSet(), facts: p.facts(),
+		includedPorts: *cmp.Or(m.Annotations.IncludedPorts, new("*")), excludedPorts: m.Annotations.ExcludedPorts,
+		startingUntil: m.CreationTimestamp.Add(startGrace),
+	}
+	if m.Labels["app"] == "istiod" {
+		out.istiod = new(p.istiodFacts())
+	}
+	for _, c := range slices.Concat(p.Spec.Containers, p.Spec.InitContainers) {
+		for _, port := range c.Ports {
+			if port.Name != "" {
+				out.namedPorts = append(out.namedPorts, port)
+			}
+		}
+	}
+	p.summarizeStatus(out)
+	return out
+}
+
+func (p podObject) summarizeStatus(out *pod) {
+	proxy, _ := p.container(proxyContainer)
+	isProxyless := isTrue(proxy.variable("DISABLE_ENVOY")) // gRPC connects to istiod only on demand
+	for _, c := range slices.Concat(p.Status.ContainerStatuses, p.Status.InitContainerStatuses) {
+		if c.RestartCount > 0 {
+			out.startingUntil = time.Time{}
+		}
+		if c.Name != proxyContainer || isProxyless {
+			continue
+		}
+		out.hasStartedProxy = c.State.Running != nil || c.RestartCount > 0
+		if c.State.Running != nil {
+			out.proxyStartedAt = c.State.Running.StartedAt
+		}
+	}
+
+	for _, c := range p.Status.Conditions {
+		if c.Type != "Ready" {
+			continue
+		}
+		out.isReady = c.Status == "True"
+		if until := c.LastTransitionTime.Add(restartGrace); until.After(out.startingUntil) {
+			out.startingUntil = until
+		}
+	}
+}
 
 type container struct {
 	Name  string
 	Args  []string
 	Env   []struct{ Name, Value string }
-	Ports []struct {
-		Name          string
-		ContainerPort int
-	}
+	Ports []containerPort
 }
 
-// isActive reports whether the pod runs or is about to.
-func (p *pod) isActive() bool {
-	return p.Metadata.DeletionTimestamp == "" && p.Status.Phase != "Succeeded" && p.Status.Phase != "Failed"
-}
-
-func (p *pod) isReady() bool { return slices.Contains(p.Status.Conditions, condition{"Ready", "True"}) }
-
-// hasLabels reports whether the pod has all of some labels.
-func (p *pod) hasLabels(labels map[string]string) bool {
-	for key, want := range labels {
-		if value, ok := p.Metadata.Labels[key]; !ok || value != want {
-			return false
-		}
-	}
-	return true
+type containerPort struct {
+	Name          string
+	ContainerPort int
 }
 
 // container returns the container with a name. A native sidecar is among the init containers.
-func (p *pod) container(name string) (container, bool) {
+func (p podObject) container(name string) (container, bool) {
 	for _, c := range slices.Concat(p.Spec.Containers, p.Spec.InitContainers) {
 		if c.Name == name {
 			return c, true
@@ -68,25 +169,13 @@ func (p *pod) container(name string) (container, bool) {
 	return container{}, false
 }
 
-// portNumber returns the number of a named port, or 0.
-func (p *pod) portNumber(name string) int {
-	for _, c := range slices.Concat(p.Spec.Containers, p.Spec.InitContainers) {
-		for _, port := range c.Ports {
-			if port.Name == name {
-				return port.ContainerPort
-			}
-		}
-	}
-	return 0
-}
-
-func (p *pod) facts() intent.PodFacts {
+func (p podObject) facts() intent.PodFacts {
 	labels := p.Metadata.Labels
 	out := intent.PodFacts{
 		ServiceAccount: cmp.Or(p.Spec.ServiceAccountName, "default"), UsesHostNetwork: p.Spec.HostNetwork,
 		HasInjectionLabel: labels["sidecar.istio.io/inject"] == "true" || labels[revisionLabel] != "",
 	}
-	if proxy, ok := p.container("istio-proxy"); ok {
+	if proxy, ok := p.container(proxyContainer); ok {
 		out.DataPlane, out.DNSCapture = intent.Sidecar, isTrue(proxy.variable(dnsCaptureVariable))
 	} else if p.Metadata.Annotations.Redirection == "enabled" {
 		out.DataPlane = intent.Ambient
@@ -94,7 +183,7 @@ func (p *pod) facts() intent.PodFacts {
 	return out
 }
 
-func (p *pod) istiodFacts() intent.IstiodFacts {
+func (p podObject) istiodFacts() intent.IstiodFacts {
 	c, _ := p.container("discovery")
 	return intent.IstiodFacts{
 		Namespace: p.Metadata.Namespace, Revision: cmp.Or(p.Metadata.Labels[revisionLabel], "default"),

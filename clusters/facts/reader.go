@@ -3,6 +3,7 @@
 package facts
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -10,6 +11,7 @@ import (
 	"encoding/pem"
 	"fmt"
 	"maps"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -21,31 +23,24 @@ import (
 	"github.com/meshwright/meshwright/clusters/istiod"
 )
 
-// ReadyGrace is how long a workload may be without a ready pod before its facts say so. A pod that
-// restarts is no news.
-const ReadyGrace = 30 * time.Second
+// startTimeout limits how long Read waits for new watches, so that a slow API server does not hold up the agent's reports.
+const startTimeout = 3 * time.Second
 
 // Reader reads the facts of one cluster. Only one goroutine may use it.
 type Reader struct {
-	istiods   *istiod.Reader // nil: there is none to ask
-	apiServer *apiServer     // nil: there is none to ask
-	lastReady map[intent.Workload]readyWorkload
+	apiServer *apiServer // nil: there is none to ask
+	proxies   proxyTracker
+	roots     *rootHistory
+	resolver  resolver
 }
 
-// readyWorkload has the facts of a workload at the last time at which it had a ready pod.
-type readyWorkload struct {
-	facts intent.WorkloadFacts
-	at    time.Time
-}
-
-// NewReader returns a Reader. Without istiods' URLs, or with a nil Kubernetes configuration, the
-// facts of that source are missing.
-func NewReader(istiods istiod.Config, kubernetes *rest.Config) (r *Reader, err error) {
-	r = &Reader{}
-	if len(istiods.URLs) > 0 {
-		if r.istiods, err = istiod.New(istiods); err != nil {
-			return nil, err
-		}
+// NewReader returns a Reader that keeps the history of the mesh's roots in dataDir. If kubernetes is
+// nil, the facts from the API server are missing.
+func NewReader(kubernetes *rest.Config, dataDir string) (r *Reader, err error) {
+	r = &Reader{
+		proxies:  proxyTracker{records: map[string]*proxyRecord{}},
+		roots:    loadRootHistory(filepath.Join(dataDir, "mesh-roots.json")),
+		resolver: resolver{},
 	}
 	if kubernetes != nil {
 		if r.apiServer, err = newAPIServer(kubernetes); err != nil {
@@ -55,49 +50,77 @@ func NewReader(istiods istiod.Config, kubernetes *rest.Config) (r *Reader, err e
 	return r, nil
 }
 
-// Read returns the facts of the cluster and of some workloads. Failures are among the facts.
-func (r *Reader) Read(ctx context.Context, workloads []intent.Workload, now time.Time) *intent.ClusterFacts {
+// Read combines an observation of the istiods with the objects in the API server. Failures are among the facts.
+// It starts the watches that the workloads require, which run until ctx ends or a later call no longer needs them.
+func (r *Reader) Read(ctx context.Context, workloads []intent.Workload, seen istiod.Observation, now time.Time) *intent.ClusterFacts {
 	out := &intent.ClusterFacts{}
-	if r.istiods == nil {
-		out.Errors = append(out.Errors, "the agent has no istiod to ask: start it with --istiod")
-	} else {
-		configs, err := r.istiods.ReadMeshConfigs(ctx)
-		for _, c := range configs {
-			out.Meshes = append(out.Meshes, newMeshFacts(c))
-		}
-		out.Meshes = distinct(out.Meshes)
-		addError(out, "the agent can't read istiod's mesh configuration", err)
-	}
+	addError(out, "the agent can't read from istiod", seen.Err)
 	if r.apiServer == nil {
 		out.Errors = append(out.Errors, "the agent has no permissions in Kubernetes: set permissions in its chart, or start it with --kubeconfig")
-		return out
-	}
-	k, err := r.apiServer.readFacts(ctx, workloads)
-	if err != nil {
-		addError(out, "the agent can't read from the API server", err)
-		return out
-	}
-	if len(k.Istiods) > 0 {
-		addError(out, "the agent can't read the mesh's root certificate and network", r.apiServer.readIstioNamespace(ctx, k.Istiods[0].Namespace, k))
 	} else {
-		out.Errors = append(out.Errors, "no pod with the label app=istiod runs in the cluster")
+		r.addKubernetesFacts(ctx, out, workloads, seen, now)
 	}
-	r.applyReadyGrace(k.Workloads, now)
-	out.Kubernetes = k
+
+	for _, c := range seen.Meshes {
+		out.Meshes = append(out.Meshes, newMeshFacts(c, len(r.roots.Current) == 1))
+	}
+	out.Meshes = distinct(out.Meshes)
 	return out
 }
 
-// applyReadyGrace gives the workloads that have just lost their last ready pod their earlier facts.
-func (r *Reader) applyReadyGrace(workloads []intent.WorkloadFacts, now time.Time) {
-	earlier := r.lastReady
-	r.lastReady = map[intent.Workload]readyWorkload{}
-	for i, w := range workloads {
-		if w.HasReadyPod {
-			r.lastReady[w.Workload] = readyWorkload{w, now}
-		} else if last, ok := earlier[w.Workload]; ok && now.Sub(last.at) < ReadyGrace {
-			workloads[i], r.lastReady[w.Workload] = last.facts, last
+func (r *Reader) addKubernetesFacts(ctx context.Context, out *intent.ClusterFacts, workloads []intent.Workload, seen istiod.Observation, now time.Time) {
+	v := &view{apiServer: r.apiServer, deadline: time.Now().Add(startTimeout), used: map[*watch]bool{}}
+	defer v.stopUnusedWatches()
+	c, err := v.readCluster(ctx, workloads)
+	if err != nil {
+		addError(out, "the agent can't read from the API server", err)
+		return
+	}
+
+	k := &intent.KubernetesFacts{Istiods: c.istiods, Localities: c.localities}
+	if len(k.Istiods) == 0 {
+		out.Errors = append(out.Errors, "no pod with the label app=istiod runs in the cluster")
+	} else {
+		roots, err := v.readRoots(ctx, k.Istiods[0].Namespace)
+		addError(out, "the agent can't read the mesh's root certificate", err)
+		if err == nil {
+			addError(out, "the agent can't store the history of the mesh's roots", r.roots.update(roots, now))
+		}
+		k.Roots, k.Network = roots.fingerprints, c.labels[k.Istiods[0].Namespace].network
+	}
+
+	r.proxies.observe(seen, now)
+	for _, name := range slices.Sorted(maps.Keys(c.namespaces)) {
+		n := c.namespaces[name]
+		if labels, exists := c.labels[name]; exists {
+			k.Namespaces = append(k.Namespaces, intent.NamespaceFacts{Name: name, Injection: labels.injection, Revision: labels.revision, OtherServices: n.otherServices()})
+		}
+		for _, w := range n.workloads {
+			k.Workloads = append(k.Workloads, r.readWorkload(ctx, c, w, seen, now))
 		}
 	}
+	r.proxies.prune(now)
+	out.Kubernetes = k
+}
+
+func (r *Reader) readWorkload(ctx context.Context, c *cluster, w intent.Workload, seen istiod.Observation, now time.Time) intent.WorkloadFacts {
+	n := c.namespaces[w.Namespace]
+	pods := n.selectPods(selectorOf(w))
+	out := n.workloadFacts(w, pods, c.nodeAddresses, now)
+	out.Proxies = r.proxies.problems(c.proxiesOf(pods), seen, r.roots.hasOldRoot, now)
+	if w.Service == "" {
+		return out
+	}
+
+	target := policyTarget{w, pods, c.labels[w.Namespace].waypoint}
+	if s := n.services[w.Service]; s != nil {
+		target.waypoint = cmp.Or(s.Metadata.Labels[waypointLabel], target.waypoint)
+	}
+	out.ForeignPolicies = target.foreignPolicies(seen)
+	if out.Service != nil && w.Hosts != "" {
+		r.resolver.addHosts(ctx, out.Service, w.Hosts, now)
+	}
+	return out
 }
 
 // sourceAddress matches the local end of a connection in an error. Its port differs in each
@@ -121,11 +144,17 @@ func Encode(f *intent.ClusterFacts) ([]byte, error) {
 	}
 }
 
-func newMeshFacts(c istiod.MeshConfig) intent.MeshFacts {
+func newMeshFacts(c istiod.MeshConfig, hasOneRoot bool) intent.MeshFacts {
 	out := intent.MeshFacts{
 		Release: c.Release, TrustDomain: c.TrustDomain, TrustDomainAliases: distinct(c.TrustDomainAliases), RootNamespace: c.RootNamespace,
 		DNSCapture: isTrue(c.DefaultConfig.ProxyMetadata[dnsCaptureVariable]), DNSRefreshRate: c.DNSRefreshRate, PathNormalization: c.PathNormalization.Normalization,
 		DualStack: isTrue(c.DefaultConfig.ProxyMetadata[dualStackVariable]),
+	}
+	// istiod shows the expiry of its first root only. If there are several, the chain may end at another one.
+	out.CAExpiry = c.CA.ChainExpiry
+	rootExpiresFirst := !c.CA.RootExpiry.IsZero() && c.CA.RootExpiry.Before(out.CAExpiry)
+	if out.CAExpiry.IsZero() || hasOneRoot && rootExpiresFirst {
+		out.CAExpiry = c.CA.RootExpiry
 	}
 	for _, source := range c.ConfigSources {
 		out.HasXDSSource = out.HasXDSSource || strings.HasPrefix(source.Address, "xds://")

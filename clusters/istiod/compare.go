@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"hash/crc32"
 	"strconv"
 	"strings"
 	"time"
@@ -14,7 +15,6 @@ import (
 
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/agentpb"
-	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/check"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -26,23 +26,23 @@ const maxReads = 3
 // an istiod's time while nothing changes.
 const idleFactor = 50
 
+// maxIdleTime limits that pause, so that a policy from another source is noticed within a minute.
+const maxIdleTime = 40 * time.Second
+
 // maxPause is how long an istiod is left alone at most after it has failed to list its objects.
 const maxPause = 5 * time.Minute
 
 // compare updates the findings for an istiod.
-func (i *istiod) compare(ctx context.Context, p *pages, snap *snapshot.Snapshot, c Config) error {
-	release, err := p.readRelease(ctx)
+func (i *istiod) compare(ctx context.Context, target Target, c Config) error {
+	release, err := i.pages.readRelease(ctx)
 	if err != nil {
 		return err
 	}
-	if i.proxies, err = p.countProxies(ctx); err != nil {
-		return err
-	}
-	interval := idleFactor * i.readTime
+	interval := min(idleFactor*i.readTime, maxIdleTime)
 	if len(i.extraneous) == 0 { // most surplus objects go within seconds, without a new snapshot
 		interval = max(interval, c.ReadInterval)
 	}
-	if release == i.release && snap == i.snapshot && time.Since(i.readAt) < interval {
+	if release == i.release && target == i.target && time.Since(i.readAt) < interval {
 		return nil
 	}
 	if time.Now().Before(i.retryAt) {
@@ -53,7 +53,7 @@ func (i *istiod) compare(ctx context.Context, p *pages, snap *snapshot.Snapshot,
 	}
 	for reads := 1; ; reads++ {
 		last, start := i.unused, time.Now()
-		hasNew, err := i.readObjects(ctx, p, snap)
+		hasNew, err := i.readObjects(ctx, target)
 		if i.failure = err; err != nil {
 			i.retryAt = time.Now().Add(min(idleFactor*time.Since(start), maxPause)) // it may be too busy to answer
 			return err
@@ -69,24 +69,34 @@ func (i *istiod) compare(ctx context.Context, p *pages, snap *snapshot.Snapshot,
 		case <-time.After(c.SettleTime):
 		}
 	}
-	i.snapshot, i.readAt = snap, time.Now()
+	i.target, i.readAt = target, time.Now()
 	return nil
 }
 
 // readObjects finds the resources that istiod does not use, and its surplus objects. It reports
 // whether istiod used any of those resources before.
-func (i *istiod) readObjects(ctx context.Context, p *pages, snap *snapshot.Snapshot) (hasNew bool, err error) {
+func (i *istiod) readObjects(ctx context.Context, target Target) (hasNew bool, err error) {
 	found, unused, fields := map[*resource.Resource]bool{}, map[*resource.Resource]finding{}, map[*resource.Resource]string{}
 	extraneous := map[response.ObjectRef]string{}
-	err = p.eachObject(ctx, func(o Object) {
+	var policies []Policy
+	var checksum uint64
+	err = i.pages.eachObject(ctx, func(o Object) {
 		group, _, _ := strings.Cut(o.APIVersion, "/")
 		t, ok := resource.TypeByGroupKind(group, o.Kind)
 		if !ok {
 			return
 		}
-		sent := snap.XDSResources(t.ID).Get(o.Metadata.Namespace + "/" + o.Metadata.Name)
+		name := o.Metadata.Namespace + "/" + o.Metadata.Name
+		sent, reason := target.resources(t).Get(name), explainExtraneous(target.Snapshot, t, &o)
+		if reason == "" && target.Snapshot.Resources(t.ID).Get(name) == nil {
+			if policy, ok := parsePolicy(t, &o); ok {
+				policies = append(policies, policy)
+			}
+			return
+		}
+		checksum += uint64(crc32.ChecksumIEEE([]byte(name + " " + o.Metadata.ResourceVersion)))
 		if sent == nil {
-			if reason := explainExtraneous(snap, t, &o); reason != "" {
+			if reason != "" {
 				extraneous[response.ObjectRef{Kind: t.Kind, Namespace: o.Metadata.Namespace, Name: o.Metadata.Name}] = reason
 			}
 			return
@@ -95,26 +105,26 @@ func (i *istiod) readObjects(ctx context.Context, p *pages, snap *snapshot.Snaps
 			return
 		}
 		found[sent] = true
-		if f := i.compareObject(sent, &o, fields); f.reason != "" {
+		if f := i.compareObject(target, sent, &o, fields); f.reason != "" {
 			unused[sent] = f
 		}
 	})
 	if err != nil {
 		return false, err
 	}
-	i.fields, i.extraneous = fields, extraneous
+	i.fields, i.extraneous, i.policies, i.checksum = fields, extraneous, policies, checksum
 	var kinds map[string]bool
 	for _, t := range resource.XDSTypes {
-		for sent := range snap.XDSResources(t.ID).All() {
+		for sent := range target.resources(t).All() {
 			if found[sent] {
 				continue
 			}
 			if kinds == nil {
-				if kinds, err = p.readKinds(ctx); err != nil {
+				if kinds, err = i.pages.readKinds(ctx); err != nil {
 					return false, err
 				}
 			}
-			unused[sent] = finding{agentpb.UnusedResource_DROPPED, i.explainMissing(sent, kinds, len(found) == 0)}
+			unused[sent] = finding{agentpb.UnusedResource_DROPPED, i.explainMissing(target, sent, kinds, len(found) == 0)}
 		}
 	}
 	for sent := range unused {
@@ -129,7 +139,7 @@ func (i *istiod) readObjects(ctx context.Context, p *pages, snap *snapshot.Snaps
 // compareObject compares a resource with istiod's object of the same name. The finding is
 // empty if istiod uses the resource. The function caches in fields its findings about
 // the resource's fields, so that this is done once.
-func (i *istiod) compareObject(sent *resource.Resource, o *Object, fields map[*resource.Resource]string) finding {
+func (i *istiod) compareObject(target Target, sent *resource.Resource, o *Object, fields map[*resource.Resource]string) finding {
 	switch {
 	case o.Metadata.ResourceVersion == sent.Version:
 		field, isKnown := i.fields[sent]
@@ -145,18 +155,22 @@ func (i *istiod) compareObject(sent *resource.Resource, o *Object, fields map[*r
 		return finding{agentpb.UnusedResource_DROPPED, fmt.Sprintf("istiod %s keeps an older version of it: %s", i.release, explainRefusal(sent, "Error updating an existing resource"))}
 	case hasSpec(sent, o.Spec): // an installer may have applied the same object to the cluster
 		return finding{}
+	case target.IsFromAPIServer():
+		return finding{agentpb.UnusedResource_DROPPED, "istiod has a different version of it than the agent has applied to the API server"}
 	}
 	return finding{agentpb.UnusedResource_SHADOWED, "istiod uses an object of this name from another source, such as the cluster's own API server: delete or rename that one"}
 }
 
 // explainMissing says why istiod does not have a resource. hasNone says that it has no
 // resource at all.
-func (i *istiod) explainMissing(o *resource.Resource, kinds map[string]bool, hasNone bool) string {
-	revision := o.Labels[resource.RevisionLabel]
+func (i *istiod) explainMissing(target Target, o *resource.Resource, kinds map[string]bool, hasNone bool) string {
+	revision := target.revisionOf(o)
 	switch {
 	case !kinds[o.Type.Group+"/"+o.Type.Kind]:
 		return fmt.Sprintf("istiod %s does not know the kind %s", i.release, o.Type.Kind)
-	case hasNone:
+	case target.IsFromAPIServer() && revision == "":
+		return "it is in the API server, but istiod has not read it: check istiod's meshConfig.configSources and discoverySelectors"
+	case hasNone && !target.IsFromAPIServer():
 		return fmt.Sprintf("the istiod at %s has none of the objects: the agent must be one of its meshConfig.configSources", i.address)
 	case revision != "":
 		return fmt.Sprintf("it is labeled %s: %s, and no istiod of that revision has it", resource.RevisionLabel, revision)

@@ -1,16 +1,19 @@
 package istiod
 
 import (
+	"bufio"
 	"context"
 	"encoding/json"
-	"errors"
-	"fmt"
 	"io"
+	"strconv"
+	"strings"
+	"time"
 )
 
 // MeshConfig has the release of an istiod, and some fields of the mesh configuration that it uses.
 type MeshConfig struct {
 	Release string `json:"-"`
+	CA      CA     `json:"-"`
 
 	ConfigSources      []struct{ Address string }
 	TrustDomain        string
@@ -28,25 +31,47 @@ type MeshConfig struct {
 // maxMeshConfigBytes is twice the limit of the ConfigMap that holds a mesh configuration.
 const maxMeshConfigBytes = 2 << 20
 
-// ReadMeshConfigs returns the configurations of the istiods that answer. The error is about the others.
-func (r *Reader) ReadMeshConfigs(ctx context.Context) (configs []MeshConfig, err error) {
-	all, err := r.allPages(ctx)
-	if err != nil {
-		return nil, err
-	}
-	var errs []error
-	for _, p := range all {
-		var c MeshConfig
-		if c.Release, err = p.readRelease(ctx); err == nil {
-			err = p.read(ctx, "/debug/mesh", func(body io.Reader) error {
-				return json.NewDecoder(io.LimitReader(body, maxMeshConfigBytes)).Decode(&c)
-			})
-		}
+// CA says when the certificates of istiod's CA expire. The times are zero if istiod is not the CA.
+type CA struct {
+	RootExpiry  time.Time
+	ChainExpiry time.Time // zero if istiod signs with the root
+}
+
+// metricsInterval is the time between two readings of istiod's metrics.
+const metricsInterval = 30 * time.Second
+
+func (i *istiod) readMeshConfig(ctx context.Context) (MeshConfig, error) {
+	if time.Since(i.caReadAt) >= metricsInterval {
+		ca, err := i.pages.readCA(ctx)
 		if err != nil {
-			errs = append(errs, fmt.Errorf("istiod at %s: %w", p.address, err))
-			continue
+			return MeshConfig{}, err
 		}
-		configs = append(configs, c)
+		i.ca, i.caReadAt = ca, time.Now()
 	}
-	return configs, errors.Join(errs...)
+
+	c := MeshConfig{Release: i.release, CA: i.ca}
+	err := i.pages.read(ctx, "/debug/mesh", func(body io.Reader) error {
+		return json.NewDecoder(io.LimitReader(body, maxMeshConfigBytes)).Decode(&c)
+	})
+	return c, err
+}
+
+// readCA scans the metrics line by line, because a parser would hold all of them in memory.
+func (p *pages) readCA(ctx context.Context) (ca CA, err error) {
+	gauges := map[string]*time.Time{"citadel_server_root_cert_expiry_timestamp": &ca.RootExpiry, "citadel_server_cert_chain_expiry_timestamp": &ca.ChainExpiry}
+	err = p.read(ctx, "/metrics", func(body io.Reader) error {
+		lines := bufio.NewScanner(body)
+		lines.Buffer(nil, maxPageBytes) // a label may contain a whole error from Envoy
+		for lines.Scan() {
+			name, value, _ := strings.Cut(lines.Text(), " ")
+			if gauges[name] == nil {
+				continue
+			}
+			if seconds, err := strconv.ParseFloat(value, 64); err == nil && seconds > 0 {
+				*gauges[name] = time.Unix(int64(seconds), 0).UTC()
+			}
+		}
+		return lines.Err()
+	})
+	return ca, err
 }

@@ -118,11 +118,11 @@ func (p *pages) readRelease(ctx context.Context) (string, error) {
 // proxyCount counts the proxies that are connected to an istiod.
 type proxyCount struct{ all, synced, sidecars, ztunnels uint32 }
 
-// countProxies also counts the proxies that have acknowledged all that istiod has sent them.
-func (p *pages) countProxies(ctx context.Context) (n proxyCount, err error) {
+// readProxies counts the connected proxies, and adds them to statuses.
+func (p *pages) readProxies(ctx context.Context, statuses map[string]ProxyStatus) (n proxyCount, err error) {
 	type proxy struct {
-		Type      string `json:"proxy_type"`
-		Resources map[string]struct{ Sent, Acked string }
+		Proxy
+		Resources map[string]struct{ Sent, Acked, LastError string }
 	}
 	err = p.read(ctx, "/debug/syncz", func(body io.Reader) error {
 		return eachElement(body, func(x proxy) {
@@ -133,12 +133,15 @@ func (p *pages) countProxies(ctx context.Context) (n proxyCount, err error) {
 			case "ztunnel":
 				n.ztunnels++
 			}
+			status := ProxyStatus{IsSynced: len(x.Resources) > 0}
 			for _, t := range x.Resources {
-				if t.Sent != t.Acked {
-					return
-				}
+				status.IsSynced = status.IsSynced && t.Sent == t.Acked
+				status.Rejection = max(status.Rejection, fmt.Sprintf("%.400s", t.LastError)) // the same error in each reading
 			}
-			n.synced++
+			if status.IsSynced {
+				n.synced++
+			}
+			statuses[x.ID] = status.merge(statuses[x.ID])
 		})
 	})
 	return n, err

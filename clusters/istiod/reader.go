@@ -16,7 +16,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/agentpb"
-	"github.com/meshwright/meshwright/snapshot"
+	"github.com/meshwright/meshwright/internal/backoff"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -35,7 +35,7 @@ type Config struct {
 
 	// Timeout is for each page of an istiod.
 	Timeout time.Duration
-	// SettleTime is the time for an istiod to process a response.
+	// SettleTime is the time for an istiod to process a response, or to push a change to its proxies.
 	SettleTime time.Duration
 	// ReadInterval is how often an istiod's objects are read while nothing new is sent: other
 	// sources may change. It is longer for an istiod that needs long to list its objects.
@@ -66,15 +66,22 @@ type Reader struct {
 	config  Config
 	client  *http.Client
 	istiods map[string]*istiod // by address
+	version string             // see [Observation.Version]
 }
 
 // istiod holds the findings for one of them.
 type istiod struct {
 	address string // host:port
 	release string
+	pages   *pages
 	proxies proxyCount
 
-	snapshot   *snapshot.Snapshot // that its objects were compared with
+	ca       CA
+	caReadAt time.Time
+
+	target     Target   // that its objects were compared with
+	checksum   uint64   // of its objects from Meshwright
+	policies   []Policy // of other owners
 	readAt     time.Time
 	readTime   time.Duration // that it took to list its objects
 	failure    error         // why its objects could not be read the last time, or nil
@@ -102,41 +109,101 @@ func New(config Config) (*Reader, error) {
 // maxUnused is how many unused resources a report names, and how many surplus objects.
 const maxUnused = 20
 
-// Compare asks all istiods which objects of a snapshot they use. It may be called as often as every few
-// seconds. After a change it gives istiods some time, so it can take seconds itself. The
-// report is never nil. It is about the istiods that have answered, and the error about the
-// others. revisions has the Istio revision of each istiod, in any order, if the caller knows them.
-func (r *Reader) Compare(ctx context.Context, snap *snapshot.Snapshot, revisions ...string) (*agentpb.ReportRequest, error) {
+// A Comparison is the result of [Reader.Compare]. It covers the istiods that have answered.
+type Comparison struct {
+	Report      *agentpb.ReportRequest // never nil
+	Observation Observation
+	// IsDebugDisabled is true if the debug endpoints of all istiods are turned off.
+	IsDebugDisabled bool
+}
+
+// Compare asks all istiods which objects of the target they use, and then asks about their proxies. It may be
+// called every few seconds. After a change it gives the istiods some time, so it can take seconds itself. The error
+// is about the istiods that have not answered. revisions has the Istio revision of each istiod, in any
+// order, if the caller knows them.
+func (r *Reader) Compare(ctx context.Context, target Target, revisions ...string) (Comparison, error) {
+	asked, err := r.findIstiods(ctx)
+	errs, disabled := []error{err}, 0
+	// ask runs a step for each istiod, and drops the istiods for which it fails.
+	ask := func(step func(*istiod) error) {
+		asked = slices.DeleteFunc(asked, func(i *istiod) bool {
+			err := step(i)
+			if errors.Is(err, errNoPage) && i.release != "" { // a server without /version is not an istiod
+				disabled++
+			}
+			if err != nil {
+				errs = append(errs, fmt.Errorf("istiod at %s: %w", i.address, err))
+				i.readAt, i.caReadAt = time.Time{}, time.Time{} // it may be restarting
+			}
+			return err != nil
+		})
+	}
+
+	ask(func(i *istiod) error { return i.compare(ctx, target, r.config) })
+	r.awaitPush(ctx, target, asked)
+	proxies := map[string]ProxyStatus{}
+	ask(func(i *istiod) (err error) {
+		i.proxies, err = i.pages.readProxies(ctx, proxies)
+		return err
+	})
+
+	report := r.report(target, asked, revisions)
+	if target.IsFromAPIServer() && len(report.Unused) > 0 {
+		ask((*istiod).checkStarted)
+		report = r.report(target, asked, revisions)
+	}
+	isDebugDisabled := err == nil && disabled > 0 && disabled == len(r.istiods)
+	err = errors.Join(errs...)
+	return Comparison{report, r.observe(ctx, asked, proxies, err), isDebugDisabled}, err
+}
+
+// findIstiods returns the current istiods, with their earlier findings.
+func (r *Reader) findIstiods(ctx context.Context) (found []*istiod, err error) {
 	addresses, err := r.findAddresses(ctx)
-	errs := []error{err}
-	token, err := r.readToken()
-	errs = append(errs, err)
+	token, tokenErr := r.readToken()
 	known := r.istiods
 	r.istiods = map[string]*istiod{}
-	var asked []*istiod
 	for _, address := range addresses {
 		i := known[address]
 		if i == nil {
 			i = &istiod{address: address}
 		}
+		i.pages = &pages{r.client, address, token, r.config.Timeout}
 		r.istiods[address] = i
-		if err := i.compare(ctx, &pages{r.client, address, token, r.config.Timeout}, snap, r.config); err != nil {
-			errs = append(errs, fmt.Errorf("istiod at %s: %w", address, err))
-			continue
-		}
-		asked = append(asked, i)
+		found = append(found, i)
 	}
-	replicas := map[string]int{}
+	return found, errors.Join(err, tokenErr)
+}
+
+// awaitPush gives the istiods time to push their objects if these have changed. Until the push, every proxy appears to be in sync.
+func (r *Reader) awaitPush(ctx context.Context, target Target, asked []*istiod) {
+	var checksums []uint64
+	for _, i := range asked {
+		checksums = append(checksums, i.checksum)
+	}
+	slices.Sort(checksums)
+	if version := fmt.Sprint(target.Bundle, slices.Compact(checksums)); len(asked) > 0 && version != r.version {
+		r.version = version
+		backoff.Sleep(ctx, r.config.SettleTime)
+	}
+}
+
+// checkStarted returns an error if the istiod may not have read the API server yet. It serves its debug pages before that, but no proxies.
+func (i *istiod) checkStarted() error {
+	if len(i.unused) > 0 && i.proxies.all == 0 {
+		return errors.New("it has no proxies and lacks objects that are in the API server: it is starting, or does not read them")
+	}
+	return nil
+}
+
+// report sums up the findings for all istiods.
+func (r *Reader) report(target Target, asked []*istiod, revisions []string) *agentpb.ReportRequest {
+	snap, replicas := target.Snapshot, map[string]int{}
 	if len(revisions) == len(asked) { // else they are not the same istiods
 		for _, revision := range revisions {
 			replicas[revision]++
 		}
 	}
-	return r.report(snap, asked, replicas), errors.Join(errs...)
-}
-
-// report sums up the findings for all istiods. replicas counts them by their Istio revision.
-func (r *Reader) report(snap *snapshot.Snapshot, asked []*istiod, replicas map[string]int) *agentpb.ReportRequest {
 	out := &agentpb.ReportRequest{Cluster: snap.Cluster.ClusterName(), Revision: uint64(snap.Revision), AgentVersion: r.config.AgentVersion}
 	for _, i := range asked {
 		out.Istiods = append(out.Istiods, &agentpb.Istiod{
@@ -148,9 +215,9 @@ func (r *Reader) report(snap *snapshot.Snapshot, asked []*istiod, replicas map[s
 	types := slices.SortedFunc(slices.Values(resource.XDSTypes), func(a, b *resource.Type) int { return strings.Compare(a.Kind, b.Kind) })
 	var unused []*resource.Resource
 	for _, t := range types {
-		for o := range snap.XDSResources(t.ID).All() {
+		for o := range target.resources(t).All() {
 			out.Resources++
-			if _, isUnused := findUnused(o, asked, replicas); !isUnused {
+			if _, isUnused := findUnused(target, o, asked, replicas); !isUnused {
 				if len(asked) > 0 {
 					out.Accepted++
 				}
@@ -161,7 +228,7 @@ func (r *Reader) report(snap *snapshot.Snapshot, asked []*istiod, replicas map[s
 	}
 	unused = resource.TakeTurns(unused, func(o *resource.Resource) intent.Path { return resource.ProjectOf(o.Annotations) })
 	for _, o := range unused[:min(len(unused), maxUnused)] {
-		f, _ := findUnused(o, asked, replicas)
+		f, _ := findUnused(target, o, asked, replicas)
 		out.Unused = append(out.Unused, &agentpb.UnusedResource{Kind: o.Type.Kind, Namespace: o.Namespace, Name: o.Name, State: f.state, Reason: f.reason})
 	}
 	return out
@@ -169,7 +236,7 @@ func (r *Reader) report(snap *snapshot.Snapshot, asked []*istiod, replicas map[s
 
 // findUnused returns why one of the istiods does not use a resource. A resource that is
 // labeled for one revision of istiod is only for the istiods of that revision.
-func findUnused(o *resource.Resource, asked []*istiod, replicas map[string]int) (finding, bool) {
+func findUnused(target Target, o *resource.Resource, asked []*istiod, replicas map[string]int) (finding, bool) {
 	var first finding
 	count := 0
 	for _, i := range asked {
@@ -180,7 +247,7 @@ func findUnused(o *resource.Resource, asked []*istiod, replicas map[string]int) 
 			count++
 		}
 	}
-	revision, users := o.Labels[resource.RevisionLabel], len(asked)-count
+	revision, users := target.revisionOf(o), len(asked)-count
 	if revision == "" || users == 0 {
 		return first, count > 0
 	}

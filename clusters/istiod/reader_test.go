@@ -90,7 +90,8 @@ func compare(t *testing.T, snap *snapshot.Snapshot, change func(*istiod.Config),
 	if err != nil {
 		t.Fatal(err)
 	}
-	report, err := r.Compare(t.Context(), snap)
+	result, err := r.Compare(t.Context(), istiod.Target{Snapshot: snap})
+	report := result.Report
 	for _, i := range report.Istiods {
 		i.Name = "ISTIOD"
 	}
@@ -192,7 +193,8 @@ func TestReplicasOfOneRevision(t *testing.T) {
 		t.Fatal(err)
 	}
 	for other, want := range map[string]string{"stable": "", "canary": "it is labeled istio.io/rev: canary, and only 1 of the 2 istiods of that revision use it"} {
-		report, err := r.Compare(t.Context(), snap, "canary", other)
+		result, err := r.Compare(t.Context(), istiod.Target{Snapshot: snap}, "canary", other)
+		report := result.Report
 		got := ""
 		if report.Unused[0].Kind == "Gateway" {
 			got = report.Unused[0].Reason

@@ -23,7 +23,7 @@ func TestDoctorWithoutFacts(t *testing.T) {
 Health: Unknown
 
 LEVEL     CHECK   FINDING
-Unknown   Facts   Some facts are unknown, because the agent can't read istiod's mesh configuration: istiod at 127.0.0.1:1: Get "http://127.0.0.1:1/version": dial tcp 127.0.0.1:1: connect: connection refused.
+Unknown   Facts   Some facts are unknown, because the agent can't read from istiod: istiod at 127.0.0.1:1: Get "http://127.0.0.1:1/version": dial tcp 127.0.0.1:1: connect: connection refused.
 Unknown   Facts   Some facts are unknown, because the agent has no permissions in Kubernetes: set permissions in its chart, or start it with --kubeconfig.
 `}
 	if diff := cmp.Diff(want, []any{got.Code, got.Stderr, got.Stdout}); diff != "" {

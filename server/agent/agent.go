@@ -36,8 +36,6 @@ type Agent struct {
 	downstream   *downstream   // nil before the agent has joined
 	installation *installation // nil if the agent only relays
 
-	observer *observer // of the cluster's facts; nil before the agent has joined
-
 	running *errgroup.Group
 	cancel  context.CancelFunc
 
@@ -112,10 +110,11 @@ func (a *Agent) startComponents(ctx context.Context) error {
 	}
 	a.running.Go(func() error { return a.joiner.run(ctx) })
 	a.running.Go(func() error { return a.renewer.run(ctx) })
-	if err := a.startObserver(ctx); err != nil {
+	observer, err := newObserver(a.config)
+	if err != nil {
 		return err
 	}
-	a.running.Go(func() error { return a.report(ctx) })
+	a.running.Go(func() error { return a.report(ctx, observer) })
 	a.running.Go(func() error { return a.link.Load().run(ctx) })
 	return nil
 }

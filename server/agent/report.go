@@ -5,6 +5,8 @@ import (
 	"strings"
 	"time"
 
+	"google.golang.org/protobuf/proto"
+
 	"github.com/meshwright/meshwright/clusters/istiod"
 	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/internal/backoff"
@@ -13,14 +15,14 @@ import (
 const reportInterval = 3 * time.Second // between two looks at the istiods
 
 // report tells the hub which objects the istiods of the agent's own cluster
-// use, whenever that has changed.
-func (a *Agent) report(ctx context.Context) error {
+// use, together with the cluster's facts, whenever either has changed.
+func (a *Agent) report(ctx context.Context, observer *observer) error {
 	reader, err := istiod.New(a.config.Istiods)
 	if err != nil {
 		return err
 	}
 	own := a.link.Load().configuration
-	sender := &reportSender{upstream: a.upstream, observer: a.observer}
+	sender := &reportSender{upstream: a.upstream, observer: observer}
 	failure := ""
 	for backoff.Sleep(ctx, reportInterval) {
 		current := own.latest()
@@ -31,22 +33,40 @@ func (a *Agent) report(ctx context.Context) error {
 			}
 			continue
 		}
-		next, ackErr, err := a.compareReplicas(ctx, reader, current.snap)
-		if text := errorText(err); text != failure && ctx.Err() == nil { // each reason is logged once
-			if failure = text; err != nil {
-				a.log.Warn("the agent can't read back an istiod's configuration", "error", text)
+
+		// The order matters: the evidence about istiod and its proxies must be newer than the installation that the report confirms.
+		next := &agentpb.ReportRequest{}
+		a.installation.addTo(next)
+		target := newTarget(current, next.Installation)
+		compared, seen := a.compareReplicas(ctx, reader, target)
+		if target.IsFromAPIServer() && len(compared.Unused) > 0 && own.latest() != current {
+			continue // the installer may have replaced the objects meanwhile
+		}
+		proto.Merge(next, compared)
+		if err := observer.observe(ctx, seen); err != nil {
+			return err
+		}
+
+		if next.ReadError != failure && ctx.Err() == nil { // each reason is logged once
+			if failure = next.ReadError; failure != "" {
+				a.log.Warn("the agent can't read back an istiod's configuration", "error", failure)
 			}
 		}
 		next.Revision, next.HeldBack = current.checkpoint.Revision, own.rejection()
 		next.Timeline, next.Hold = current.position.Timeline.ID, own.hold()
-		next.Version, next.AckError, next.ReadError = current.snap.Summary().XDSHash(), errorText(ackErr), errorText(err)
+		next.Version = current.snap.Summary().XDSHash()
 		next.Refusal, next.ClockSkewSeconds = rejection, a.clock.skewSeconds()
-		a.installation.addTo(next)
 		if err := sender.send(ctx, next, a.clusterStatus(a.link.Load()).Since); err != nil && ctx.Err() == nil {
 			a.log.Debug("a report could not be sent, the agent tries again", "error", reasonOf(err))
 		}
 	}
 	return nil
+}
+
+// newTarget describes what the istiods should have. installed may be nil.
+func newTarget(current *version, installed *agentpb.Installation) istiod.Target {
+	isComplete := installed.GetFailed() == 0 && installed.GetError() == ""
+	return istiod.Target{Snapshot: current.snap, Bundle: installed.GetVersion(), IsApplied: isComplete && installed.GetVersion() == current.bundleVersion()}
 }
 
 func errorText(err error) string {

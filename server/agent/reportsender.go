@@ -33,7 +33,7 @@ func (s *reportSender) send(ctx context.Context, report *agentpb.ReportRequest, 
 	if err != nil {
 		return err
 	}
-	facts, factsDigest, workloadsDigest := s.observer.current()
+	facts, factsDigest, workloadsDigest := s.observer.facts, s.observer.factsDigest, s.observer.workloadsDigest
 	abridged := &agentpb.ReportRequest{
 		Cluster: report.Cluster, Revision: report.Revision, Timeline: report.Timeline,
 		Digest: agentpb.Digest(encoded), FactsDigest: factsDigest, WorkloadsDigest: workloadsDigest,

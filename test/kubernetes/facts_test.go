@@ -1,10 +1,14 @@
 package kubernetes
 
 import (
+	"context"
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/pem"
+	"errors"
 	"fmt"
+	"net"
+	"sync"
 	"testing"
 	"time"
 
@@ -15,8 +19,10 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/clusters/facts"
 	readback "github.com/meshwright/meshwright/clusters/istiod"
+	"github.com/meshwright/meshwright/clusters/istiod/istiodtest"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/test/istiod"
 )
 
@@ -119,33 +125,93 @@ func TestFacts(t *testing.T) {
 	}
 	istiods := readback.DefaultConfig()
 	istiods.URLs = []string{running.MonitoringURL()}
-	reader, err := facts.NewReader(istiods, config)
+	istiodReader, err := readback.New(istiods)
+	if err != nil {
+		t.Fatal(err)
+	}
+	compared, err := istiodReader.Compare(t.Context(), readback.Target{Snapshot: istiodtest.ReadSnapshot(t, "../../clusters/istiod/testdata/sent.yaml")})
+	if err != nil {
+		t.Fatal(err)
+	}
+	link := &breakableLink{}
+	config.Dial = link.dial
+	reader, err := facts.NewReader(config, t.TempDir())
 	if err != nil {
 		t.Fatal(err)
 	}
 	now := time.Now()
 	check := func(when string) {
 		t.Helper()
-		if diff := cmp.Diff(want, reader.Read(t.Context(), workloads, now)); diff != "" {
-			t.Errorf("the facts %s (-want +got):\n%s", when, diff)
-		}
+		wait.Within(t, time.Minute, "the facts "+when, func() error {
+			if diff := cmp.Diff(want, reader.Read(t.Context(), workloads, compared.Observation, now)); diff != "" {
+				return fmt.Errorf("(-want +got):\n%s", diff)
+			}
+			return nil
+		})
 	}
 	check("at first")
 	addPod(shop+"/pods/catalog-2", "labels: {app: catalog, tier: web}", catalog)
 	setStatus(shop+"/pods/catalog-1", "Running", "False")
+	// The watch delivers events in order, so the facts include the pods above when they include this change.
+	setStatus(shop+"/pods/till", "Running", "False")
+	k := want.Kubernetes
+	expectPods := func(isReady, isStarting bool, indexes ...int) {
+		for _, i := range indexes {
+			k.Workloads[i].HasReadyPod, k.Workloads[i].IsStarting = isReady, isStarting
+		}
+	}
+	expectPods(false, true, 3)
 	check("during a rolling update")
 	setStatus(shop+"/pods/catalog-2", "Running", "False")
-	now = now.Add(facts.ReadyGrace - time.Second)
+	expectPods(false, true, 4, 5)
 	check("during a restart")
-	now = now.Add(time.Second)
-	want.Kubernetes.Workloads[4].HasReadyPod, want.Kubernetes.Workloads[5].HasReadyPod = false, false
+	now = now.Add(time.Hour)
+	expectPods(false, false, 3, 4, 5)
 	check("after a restart that takes long")
+
+	link.setBroken(true)
+	want.Kubernetes, want.Errors = nil, []string{"the agent can't read from the API server: the link is broken"}
+	check("while the watches are broken")
+	setStatus(shop+"/pods/catalog-2", "Running", "True")
+	link.setBroken(false)
+	want.Kubernetes, want.Errors = k, nil
+	expectPods(true, false, 4, 5)
+	check("after the watches have recovered")
 
 	stranger := rest.CopyConfig(config)
 	stranger.Impersonate.UserName = "stranger"
-	if reader, err = facts.NewReader(istiods, stranger); err != nil {
+	want.Kubernetes, want.Errors = nil, []string{"the agent can't read from the API server: pods: it is forbidden: give the agent the ClusterRole of its chart"}
+	if reader, err = facts.NewReader(stranger, t.TempDir()); err != nil {
 		t.Fatal(err)
 	}
-	want.Kubernetes, want.Errors = nil, []string{"the agent can't read from the API server: pods: it is forbidden: give the agent the ClusterRole of its chart"}
 	check("without permissions")
+}
+
+// breakableLink opens connections that a test can interrupt.
+type breakableLink struct {
+	mu       sync.Mutex
+	isBroken bool
+	conns    []net.Conn
+}
+
+func (l *breakableLink) dial(ctx context.Context, network, address string) (net.Conn, error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.isBroken {
+		return nil, errors.New("the link is broken")
+	}
+	conn, err := new(net.Dialer).DialContext(ctx, network, address)
+	if err == nil {
+		l.conns = append(l.conns, conn)
+	}
+	return conn, err
+}
+
+func (l *breakableLink) setBroken(isBroken bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.isBroken = isBroken
+	for _, conn := range l.conns {
+		conn.Close()
+	}
 }

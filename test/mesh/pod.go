@@ -39,8 +39,9 @@ type Pod struct {
 	*Host
 	*EchoServer
 
-	agent     *process.Process // pilot-agent, which runs Envoy; nil without a proxy
-	isDeleted bool
+	agent          *process.Process // pilot-agent, which runs Envoy; nil without a proxy
+	proxyStartedAt time.Time
+	isDeleted      bool
 }
 
 // Pod starts a pod with an echo server, and waits until it is ready. It is deleted when the test ends.
@@ -156,8 +157,7 @@ func (p *Pod) startProxy(t testing.TB, kind string, env ...string) {
 	p.writeFile(t, "proxy.sh", "chown 1337 /proc/$$/fd/1\nexec "+
 		c.withCRLVolume("setpriv --reuid 1337 --regid 1337 --clear-groups pilot-agent proxy "+kind+" --domain "+p.Namespace+".svc."+c.record.ClusterDomain)+"\n")
 	var restarts int
-	var startedAt time.Time
-	start := func() { p.agent, startedAt = p.start(owner{t, t.Cleanup}, "bash proxy.sh", env...), time.Now() }
+	start := func() { p.agent, p.proxyStartedAt = p.start(owner{t, t.Cleanup}, "bash proxy.sh", env...), time.Now() }
 	start()
 	poll(t, "the proxy of "+p.Name, func() error {
 		_, err := p.get(15021, "healthz/ready")
@@ -167,7 +167,7 @@ func (p *Pod) startProxy(t testing.TB, kind string, env ...string) {
 		missing, _ := p.get(15000, "init_dump") // It is empty until Envoy runs.
 		err = fmt.Errorf("%w\nEnvoy waits for %s\n%s", err, missing, p.logTail())
 		switch hasExited := p.agent.HasExited(); {
-		case restarts < maxRestarts && (hasExited || time.Since(startedAt) > startupTimeout):
+		case restarts < maxRestarts && (hasExited || time.Since(p.proxyStartedAt) > startupTimeout):
 			t.Logf("the proxy of %s is restarted: %v", p.Name, err)
 			p.agent.Kill()
 			restarts++
@@ -195,9 +195,13 @@ func (p *Pod) SetReady(t testing.TB, isReady bool) {
 	if isReady {
 		status = "True"
 	}
+	proxy := ""
+	if p.agent != nil && p.Cluster.mesh.hasFacts {
+		proxy = fmt.Sprintf("{name: istio-proxy, ready: %t, state: {running: {startedAt: %q}}}", isReady, p.proxyStartedAt.Format(time.RFC3339))
+	}
 	p.Cluster.mustRequest(t, http.MethodPatch, p.path()+"/status", fmt.Sprintf(
 		`{apiVersion: v1, kind: Pod, status: {phase: Running, podIP: %s, podIPs: [{ip: %[1]s}], conditions: [{type: Ready, status: %q}],`+
-			` containerStatuses: [{name: app, ready: %t, state: {running: {}}}], hostIP: %s, hostIPs: [{ip: %[4]s}]}}`, p.IP, status, isReady, p.Cluster.WANIP))
+			` containerStatuses: [{name: app, ready: %t, state: {running: {}}}, %s], hostIP: %s, hostIPs: [{ip: %[5]s}]}}`, p.IP, status, isReady, proxy, p.Cluster.WANIP))
 }
 
 // Delete kills the pod's proxy, and deletes the pod at once.

@@ -51,11 +51,11 @@ rules:
   # The agent reads the cluster's facts from these kinds, and from namespaces and services.
   - apiGroups: [""]
     resources: [pods, nodes]
-    verbs: [list]
+    verbs: [list, watch]
   - apiGroups: [""]
     resources: [configmaps]
     resourceNames: [istio-ca-root-cert]
-    verbs: [get]
+    verbs: [list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

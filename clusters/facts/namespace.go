@@ -1,0 +1,106 @@
+package facts
+
+import (
+	"slices"
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent"
+)
+
+// namespace holds the workloads, Services and pods of one namespace.
+type namespace struct {
+	workloads []intent.Workload
+	services  map[string]*service
+	pods      map[labelSet][]*pod
+	// unselected lists, by a service's selector, the pods that match it although no Service of such a service selects them.
+	unselected map[string][]*pod
+}
+
+func newNamespace(name string, workloads []intent.Workload, services []*service, pods []*pod) *namespace {
+	n := &namespace{services: map[string]*service{}, pods: map[labelSet][]*pod{}, unselected: map[string][]*pod{}}
+	for _, s := range services {
+		n.services[s.Metadata.Name] = s
+	}
+	for _, p := range pods {
+		n.pods[p.labels] = append(n.pods[p.labels], p)
+	}
+
+	for _, w := range workloads {
+		if w.Namespace != name {
+			continue
+		}
+		n.workloads = append(n.workloads, w)
+		if s := n.services[w.Service]; s != nil {
+			remaining, ok := n.unselected[w.Selector]
+			if !ok {
+				remaining = n.selectPods(selectorOf(w))
+			}
+			// A Service without a selector may have any pod as an endpoint, so it leaves none.
+			n.unselected[w.Selector] = slices.DeleteFunc(remaining, newSelector(s.Spec.Selector).selects)
+		}
+	}
+	return n
+}
+
+func (n *namespace) selectPods(s selector) (out []*pod) {
+	for labels, pods := range n.pods {
+		if s.matches(labels) {
+			out = append(out, pods...)
+		}
+	}
+	return out
+}
+
+// otherServices names the Services that belong to no workload, and that Meshwright did not create.
+func (n *namespace) otherServices() (out []string) {
+	for name, s := range n.services {
+		hasWorkload := slices.ContainsFunc(n.workloads, func(w intent.Workload) bool { return w.Service == name })
+		if !hasWorkload && s.Metadata.Annotations.Intents == "" {
+			out = append(out, name)
+		}
+	}
+	return distinct(out)
+}
+
+// workloadFacts describes the pods and the Service of a workload.
+func (n *namespace) workloadFacts(w intent.Workload, pods []*pod, nodeAddresses []string, now time.Time) intent.WorkloadFacts {
+	out := intent.WorkloadFacts{Workload: w}
+	for _, p := range pods {
+		if !slices.Contains(out.Pods, p.facts) {
+			out.Pods = append(out.Pods, p.facts)
+		}
+		out.HasReadyPod = out.HasReadyPod || p.isReady
+	}
+	out.Pods = distinct(out.Pods)
+	out.IsStarting = !out.HasReadyPod && slices.ContainsFunc(pods, func(p *pod) bool { return now.Before(p.startingUntil) })
+	if s := n.services[w.Service]; s != nil {
+		out.Service = n.serviceFacts(w, s, pods, nodeAddresses)
+	}
+	return out
+}
+
+func (n *namespace) serviceFacts(w intent.Workload, s *service, pods []*pod, nodeAddresses []string) *intent.ServiceFacts {
+	out := &intent.ServiceFacts{IsHeadless: s.Spec.ClusterIP == "None", HasUnselectedPods: len(n.unselected[w.Selector]) > 0}
+	var selected []*pod
+	if len(s.Spec.Selector) > 0 { // otherwise its owner manages the endpoints
+		ofService, ofWorkload := newSelector(s.Spec.Selector), selectorOf(w)
+		selected = n.selectPods(ofService)
+		out.MissesPods = len(pods) > 0 && !slices.ContainsFunc(pods, ofService.selects)
+		out.HasOtherPods = slices.ContainsFunc(selected, func(p *pod) bool { return !ofWorkload.selects(p) })
+		for other, unselected := range n.unselected {
+			if slices.ContainsFunc(unselected, ofService.selects) {
+				out.Overlaps = append(out.Overlaps, other)
+			}
+		}
+		out.Overlaps = distinct(out.Overlaps)
+	}
+
+	out.Ports = s.portFacts(selected, w.IsGateway)
+	if w.IsGateway {
+		out.Addresses = s.addresses()
+		if s.Spec.Type == "NodePort" {
+			out.NodeAddresses = nodeAddresses
+		}
+	}
+	return out
+}

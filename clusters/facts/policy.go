@@ -1,0 +1,53 @@
+package facts
+
+import (
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/clusters/istiod"
+)
+
+// A policyTarget is a service or a gateway to which security policies may apply.
+type policyTarget struct {
+	intent.Workload
+	pods     []*pod
+	waypoint string // the value of waypointLabel on its Service or namespace
+}
+
+// foreignPolicies returns the policies of other owners that apply to the target.
+func (t policyTarget) foreignPolicies(seen istiod.Observation) (out []intent.PolicyFacts) {
+	for _, p := range seen.ForeignPolicies {
+		isInRoot := slices.ContainsFunc(seen.Meshes, func(m istiod.MeshConfig) bool { return m.RootNamespace == p.Namespace })
+		if t.isSubjectTo(p, isInRoot) {
+			out = append(out, p.PolicyFacts)
+		}
+	}
+	return distinct(out)
+}
+
+func (t policyTarget) isSubjectTo(p istiod.Policy, isInRoot bool) bool {
+	isLocal := p.Namespace == t.Namespace
+	if len(p.TargetRefs) == 0 {
+		isMeshWide := isInRoot && p.Kind != "PeerAuthentication" // whose selector never reaches other namespaces
+		return (isLocal || isMeshWide) && t.hasLabels(p.Selector)
+	}
+
+	hasWaypoint := t.waypoint != "" && t.waypoint != "none"
+	return slices.ContainsFunc(p.TargetRefs, func(ref istiod.TargetRef) bool {
+		switch ref.Kind {
+		case "Service":
+			return isLocal && hasWaypoint && ref.Name == t.Service
+		case "Gateway":
+			return isLocal && (ref.Name == t.waypoint || t.hasLabels(map[string]string{"gateway.networking.k8s.io/gateway-name": ref.Name}))
+		case "GatewayClass":
+			return isInRoot && hasWaypoint && ref.Name == "istio-waypoint"
+		}
+		return false
+	})
+}
+
+// hasLabels reports whether one of the pods has the labels, or every future pod will have them.
+func (t policyTarget) hasLabels(labels map[string]string) bool {
+	s := newSelector(labels)
+	return slices.ContainsFunc(t.pods, s.selects) || s.matches(selectorOf(t.Workload).labelSet())
+}

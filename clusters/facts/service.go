@@ -1,0 +1,89 @@
+package facts
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/util/intstr"
+
+	"github.com/meshwright/meshwright/api/intent"
+)
+
+// service has the fields of a Service that facts depend on.
+type service struct {
+	header
+	Spec struct {
+		Type, ClusterIP string
+		Selector        map[string]string
+		ExternalIPs     []string
+		Ports           []servicePort
+	}
+	Status struct {
+		LoadBalancer struct {
+			Ingress []struct{ IP, Hostname string }
+		}
+	}
+}
+
+func (s service) summary() *service { return &s }
+
+type servicePort struct {
+	Name, Protocol, AppProtocol string
+	Port, NodePort              int
+	TargetPort                  intstr.IntOrString
+}
+
+// PortProtocol returns the protocol that Istio reads from a Service's port, or "" if it has to guess.
+func PortProtocol(portName, appProtocol string) intent.Protocol {
+	name := strings.ToUpper(cmp.Or(appProtocol, portName))
+	switch {
+	case name == "KUBERNETES.IO/H2C":
+		return "HTTP2"
+	case name == "KUBERNETES.IO/WS":
+		return "HTTP"
+	case name == "KUBERNETES.IO/WSS":
+		return "HTTPS"
+	case strings.HasPrefix(name, "GRPC-WEB"):
+		return "GRPC-WEB"
+	}
+	if prefix, _, _ := strings.Cut(name, "-"); intent.Protocol(prefix).IsKnown() {
+		return intent.Protocol(prefix)
+	}
+	return ""
+}
+
+// portFacts describes the TCP ports of the Service, given the pods that it selects.
+func (s *service) portFacts(selected []*pod, isGateway bool) (out []intent.PortFacts) {
+	for _, port := range s.Spec.Ports {
+		if port.Protocol != "TCP" {
+			continue
+		}
+		facts := intent.PortFacts{Port: port.Port, Protocol: PortProtocol(port.Name, port.AppProtocol)}
+		if port.TargetPort.StrVal == "" {
+			facts.TargetPorts = []int{int(port.TargetPort.IntVal)}
+		}
+		for _, p := range selected {
+			number := p.portNumber(port.TargetPort)
+			facts.TargetPorts = append(facts.TargetPorts, number)
+			if !isGateway && p.bypassesProxy(number) {
+				facts.BypassesProxy = true
+			}
+		}
+		facts.TargetPorts = distinct(slices.Compact(facts.TargetPorts))
+		if isGateway {
+			facts.NodePort = port.NodePort
+		}
+		out = append(out, facts)
+	}
+	return distinct(out)
+}
+
+// addresses returns the external IPs of the Service, and the addresses of its load balancer.
+func (s *service) addresses() []string {
+	out := slices.Clone(s.Spec.ExternalIPs)
+	for _, ingress := range s.Status.LoadBalancer.Ingress {
+		out = append(out, cmp.Or(ingress.IP, ingress.Hostname))
+	}
+	return distinct(out)
+}

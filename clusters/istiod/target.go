@@ -1,0 +1,37 @@
+package istiod
+
+import (
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/snapshot"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// A Target is the configuration that the istiods should have.
+type Target struct {
+	Snapshot *snapshot.Snapshot
+	// Bundle is the version of the objects that the agent has last applied to the API server.
+	Bundle string
+	// IsApplied is true if Bundle belongs to Snapshot, and all of its objects were applied.
+	IsApplied bool
+}
+
+// IsFromAPIServer reports whether the istiods are expected to have read all objects from the API server.
+func (t Target) IsFromAPIServer() bool {
+	return t.IsApplied && t.Snapshot.Delivery == intent.DeliverBundle
+}
+
+// resources returns the resources of a type that the istiods should have.
+func (t Target) resources(of *resource.Type) *snapshot.ResourceSet {
+	if t.IsFromAPIServer() && of.IsXDS() {
+		return t.Snapshot.Resources(of.ID)
+	}
+	return t.Snapshot.XDSResources(of.ID)
+}
+
+// revisionOf returns the Istio revision in the label with which a resource reaches istiod, or "".
+func (t Target) revisionOf(o *resource.Resource) string {
+	if t.IsFromAPIServer() && o.Revision != "" {
+		return o.Revision
+	}
+	return o.Labels[resource.RevisionLabel]
+}
