@@ -188,8 +188,8 @@ func (m *migration) checkAmbient() {
 	if err != nil {
 		m.Fatal(err)
 	}
-	if report, err := reader.Compare(m.Context(), snapshot.NewMirror().Next(nil, istiodCluster, 0, nil)); err != nil || report.Istiods[0].Ztunnels == 0 {
-		m.Errorf("an agent would not see the ztunnel: %v %v", report, err)
+	if result, err := reader.Compare(m.Context(), readback.Target{Snapshot: snapshot.NewMirror().Next(nil, istiodCluster, 0, nil)}); err != nil || result.Report.Istiods[0].Ztunnels == 0 {
+		m.Errorf("an agent would not see the ztunnel: %v %v", result.Report, err)
 	}
 }
 
