@@ -1,12 +1,16 @@
 package mesh
 
 import (
+	"crypto/rand"
 	"crypto/tls"
+	"crypto/x509"
+	"encoding/pem"
 	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/meshwright/meshwright/internal/testing/repository"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
@@ -73,4 +77,47 @@ func (c *Cluster) withCRLVolume(command string) string {
 		return command
 	}
 	return fmt.Sprintf("unshare --mount sh -ec 'mkdir -p %s; mount -n --bind %s %[1]s; exec %[3]s'", volume, source, command)
+}
+
+// SetCAExpiry reissues the certificate of the cluster's CA with another expiry, and restarts istiod.
+func (c *Cluster) SetCAExpiry(t testing.TB, expiry time.Time) {
+	t.Helper()
+	load := func(prefix string) tls.Certificate {
+		pair, err := tls.LoadX509KeyPair(prefix+"-cert.pem", prefix+"-key.pem")
+		if err != nil {
+			t.Fatal(err)
+		}
+		return pair
+	}
+	root, ca := load(filepath.Join(c.mesh.dir, "root")), load(filepath.Join(c.Dir, "etc/cacerts/ca")).Leaf
+	ca.NotAfter = expiry
+	der, err := x509.CreateCertificate(rand.Reader, ca, root.Leaf, ca.PublicKey, root.PrivateKey)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	c.writeFile(t, "etc/cacerts/ca-cert.pem", string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})))
+	c.Run(t, "cd etc/cacerts; cat ca-cert.pem root-cert.pem >cert-chain.pem")
+	c.RestartIstiod(t)
+	c.WaitForIstiod(t)
+}
+
+// ReplaceRoot gives the mesh's only cluster a CA below a new root, and restarts istiod. It updates the
+// root in the volumes of the running pods, as a kubelet would.
+func (c *Cluster) ReplaceRoot(t testing.TB, running ...*Pod) {
+	t.Helper()
+	runInRoot(t, "cd "+c.mesh.dir+"; rm -r root-cert.pem "+c.Name)
+	c.installCA(t)
+	c.RestartIstiod(t)
+	c.WaitForIstiod(t)
+	for _, p := range running {
+		p.Run(t, "cat "+c.mesh.dir+"/root-cert.pem >var/run/secrets/istio/root-cert.pem")
+	}
+}
+
+// installCA gives the cluster a CA below the mesh's root.
+func (c *Cluster) installCA(t testing.TB) {
+	t.Helper()
+	c.mesh.RunCA(t, "add", c.Name, c.TrustDomain)
+	c.Run(t, "mkdir -p etc/cacerts; cp "+c.mesh.dir+"/"+c.Name+"/{ca-cert,ca-key,root-cert,cert-chain}.pem etc/cacerts")
 }

@@ -145,6 +145,7 @@ func (c *Cluster) start(t testing.TB) {
 	c.startKubernetes(t)
 	c.Apply(t, ownObjects)
 	if c.mesh.hasFacts {
+		c.Kubectl(t, "delete authorizationpolicy quarantine --namespace istio-system") // It would make every verdict unknown.
 		c.startLocalAgent(t)
 	}
 	c.installIstio(t)

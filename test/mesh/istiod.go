@@ -37,8 +37,7 @@ func moduleFile(t testing.TB, module, name string) string {
 // installIstio gives the cluster a CA below the mesh's root, and starts istiod as its chart would.
 func (c *Cluster) installIstio(t testing.TB) {
 	t.Helper()
-	c.mesh.RunCA(t, "add", c.Name, c.TrustDomain)
-	c.Run(t, "mkdir -p etc/cacerts; cp "+c.mesh.dir+"/"+c.Name+"/{ca-cert,ca-key,root-cert,cert-chain}.pem etc/cacerts")
+	c.installCA(t)
 	c.writeFile(t, "bootstrap.json", testfile.Read(t, IstioFile(t, "tools/packaging/common/envoy_bootstrap.json")))
 	chart := renderChart(t, "istio-control/istio-discovery", c.values(t, "--config-source", strings.TrimPrefix(c.ConfigSource, "xds://")),
 		upstreamEnvoySettings, "configmap.yaml", "deployment.yaml")
@@ -55,19 +54,19 @@ func (c *Cluster) installIstio(t testing.TB) {
 	c.WaitForIstiod(t)
 }
 
-func (c *Cluster) startIstiod(t testing.TB) {
+func (c *Cluster) startIstiod(t testing.TB, extraEnv ...string) {
 	t.Helper()
 	// Nothing injects sidecars, so istiod has no webhooks to patch.
 	env := append(literalEnv(c.discovery), "POD_NAME=istiod", "VALIDATION_WEBHOOK_CONFIG_NAME=", "INJECTION_WEBHOOK_CONFIG_NAME=")
 	command := repository.Binary(t, "istiod", "TEST_ISTIOD", "build-istiod") + " " + strings.Join(c.discovery.Args, " ")
-	c.istiod = c.Host.start(t, command+" --kubeconfig kubeconfig --meshConfig mesh", env...)
+	c.istiod = c.Host.start(t, command+" --kubeconfig kubeconfig --meshConfig mesh", append(env, extraEnv...)...)
 }
 
-// RestartIstiod kills istiod and starts it again. It does not wait until istiod is ready.
-func (c *Cluster) RestartIstiod(t testing.TB) {
+// RestartIstiod kills istiod and starts it again, with additional environment variables. It does not wait until istiod is ready.
+func (c *Cluster) RestartIstiod(t testing.TB, extraEnv ...string) {
 	t.Helper()
 	c.istiod.Kill()
-	c.startIstiod(c.mesh.asOwner(t))
+	c.startIstiod(c.mesh.asOwner(t), extraEnv...)
 }
 
 // WaitForIstiod waits until istiod has its whole configuration and serves proxies.

@@ -27,6 +27,7 @@ type PodConfig struct {
 	Ports               []int             // of the echo server; default 8080 and 9090
 	Hostname, Subdomain string            // for a pod of a headless Service
 	NoSidecar           bool
+	MayReject           bool // the test sends its proxy an invalid configuration
 
 	ContainerPorts []corev1.ContainerPort // of the Pod object; default: Ports, without names
 }
@@ -261,7 +262,7 @@ func (p *Pod) checkLog(t testing.TB) {
 		return
 	}
 	for line := range strings.Lines(p.Logs()) {
-		if strings.Contains(line, "envoy config") && strings.Contains(line, " rejected: ") {
+		if !p.MayReject && strings.Contains(line, "envoy config") && strings.Contains(line, " rejected: ") {
 			t.Errorf("the proxy of %s has rejected configuration: %s", p.Name, line)
 			break
 		}

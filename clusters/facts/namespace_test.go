@@ -1,0 +1,73 @@
+package facts
+
+import (
+	"maps"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	"sigs.k8s.io/yaml"
+
+	"github.com/meshwright/meshwright/api/intent"
+)
+
+func summarize[T object[S], S any](t *testing.T, manifests ...string) (out []S) {
+	t.Helper()
+	for _, manifest := range manifests {
+		var o T
+		if err := yaml.Unmarshal([]byte(manifest), &o); err != nil {
+			t.Fatal(err)
+		}
+		out = append(out, o.summary())
+	}
+	return out
+}
+
+func TestServiceFacts(t *testing.T) {
+	pods := summarize[podObject](t,
+		"metadata: {labels: {app: db, role: primary}}", "metadata: {labels: {app: db, role: replica}}",
+		"metadata: {labels: {app: web, part: shop}}", "metadata: {labels: {app: cart, part: shop}}",
+		"{metadata: {labels: {app: mail}, annotations: {traffic.sidecar.istio.io/excludeInboundPorts: '24, 25'}}, spec: {containers: [{name: istio-proxy}]}}")
+	services := summarize[service](t,
+		"{metadata: {name: primary}, spec: {clusterIP: None, selector: {role: primary}}}", "{metadata: {name: replica}, spec: {selector: {role: replica}}}",
+		"{metadata: {name: web}, spec: {selector: {app: web}}}", "{metadata: {name: cart}, spec: {selector: {app: cart}}}",
+		"{metadata: {name: mail}, spec: {selector: {app: mail}, ports: [{protocol: TCP, port: 1, targetPort: 25}, {protocol: TCP, port: 25, targetPort: 2}]}}",
+		"metadata: {name: theirs}", "metadata: {name: ours, annotations: {meshwright.io/intents: x}}")
+	want := map[intent.Workload]*intent.ServiceFacts{
+		{Service: "primary", Selector: "app=db"}: {IsHeadless: true},
+		{Service: "replica", Selector: "app=db"}: {},
+		{Service: "web", Selector: "part=shop"}:  {HasUnselectedPods: true},
+		{Service: "cart", Selector: "app=cart"}:  {Overlaps: []string{"part=shop"}},
+		{Service: "mail", Selector: "app=mail"}:  {Ports: []intent.PortFacts{{Port: 1, TargetPorts: []int{25}, BypassesProxy: true}, {Port: 25, TargetPorts: []int{2}}}},
+	}
+	n := newNamespace("", slices.Collect(maps.Keys(want)), services, pods)
+	for w := range want {
+		if diff := cmp.Diff(want[w], n.workloadFacts(w, n.selectPods(selectorOf(w)), nil, epoch).Service); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", w.Service, diff)
+		}
+	}
+	if diff := cmp.Diff([]string{"theirs"}, n.otherServices()); diff != "" {
+		t.Errorf("the other Services (-want +got):\n%s", diff)
+	}
+}
+
+// TestPodStates checks pods that are two minutes old.
+func TestPodStates(t *testing.T) {
+	type result struct{ isStarting, needsProxy bool }
+	const crashed = "initContainerStatuses: [{name: istio-proxy, restartCount: 2, state: {waiting: {}}}]"
+	for status, want := range map[string]result{
+		"phase: Pending": {true, false},
+		"containerStatuses: [{name: istio-proxy, state: {running: {}}}]": {true, true},
+		crashed: {false, true},
+		crashed + ", conditions: [{type: Ready, status: 'False', lastTransitionTime: '2026-01-01T00:01:50Z'}]": {true, true},
+		crashed + ", phase: Succeeded":                {},
+		"conditions: [{type: Ready, status: 'True'}]": {},
+	} {
+		pods := activePods(summarize[podObject](t, "{metadata: {creationTimestamp: '2026-01-01T00:00:00Z'}, status: {"+status+"}}"))
+		facts := new(namespace).workloadFacts(intent.Workload{}, pods, nil, epoch.Add(2*time.Minute))
+		if got := (result{facts.IsStarting, len(new(cluster).proxiesOf(pods)) > 0}); got != want {
+			t.Errorf("%s: got %+v, want %+v", status, got, want)
+		}
+	}
+}

@@ -1,0 +1,39 @@
+package facts
+
+import (
+	"testing"
+
+	"sigs.k8s.io/yaml"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/clusters/istiod"
+)
+
+func TestForeignPolicies(t *testing.T) {
+	target := policyTarget{
+		Workload: intent.Workload{Namespace: "shop", Selector: "app=web", Service: "web"}, waypoint: "waypoint",
+		pods: summarize[podObject](t, "metadata: {labels: {app: web, version: v10}}"),
+	}
+	for policy, want := range map[string]bool{
+		"namespace: shop":                                                           true,
+		"namespace: root":                                                           true,
+		"namespace: other":                                                          false,
+		"namespace: shop, selector: {version: v10}":                                 true,
+		"namespace: shop, selector: {version: v1}":                                  false,
+		"namespace: root, selector: {app: web}":                                     true,
+		"namespace: root, selector: {app: web}, kind: PeerAuthentication":           false,
+		"namespace: shop, targetRefs: [{kind: Service, name: web}]":                 true,
+		"namespace: shop, targetRefs: [{kind: Service, name: cart}]":                false,
+		"namespace: shop, targetRefs: [{kind: Gateway, name: waypoint}]":            true,
+		"namespace: root, targetRefs: [{kind: Gateway, name: waypoint}]":            false,
+		"namespace: root, targetRefs: [{kind: GatewayClass, name: istio-waypoint}]": true,
+	} {
+		seen := istiod.Observation{Meshes: []istiod.MeshConfig{{RootNamespace: "root"}}}
+		if err := yaml.UnmarshalStrict([]byte("[{"+policy+"}]"), &seen.ForeignPolicies); err != nil {
+			t.Fatal(err)
+		}
+		if got := len(target.foreignPolicies(seen)) > 0; got != want {
+			t.Errorf("%s: applies is %t, want %t", policy, got, want)
+		}
+	}
+}
