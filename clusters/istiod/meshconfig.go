@@ -41,12 +41,13 @@ type CA struct {
 const metricsInterval = 30 * time.Second
 
 func (i *istiod) readMeshConfig(ctx context.Context) (MeshConfig, error) {
-	if time.Since(i.caReadAt) >= metricsInterval {
-		ca, err := i.pages.readCA(ctx)
+	if time.Since(i.metricsReadAt) >= metricsInterval {
+		ca, rejected, err := i.pages.readMetrics(ctx)
 		if err != nil {
 			return MeshConfig{}, err
 		}
-		i.ca, i.caReadAt = ca, time.Now()
+		i.ca, i.metricsReadAt = ca, time.Now()
+		i.rejections.setTotal(rejected)
 	}
 
 	c := MeshConfig{Release: i.release, CA: i.ca}
@@ -56,22 +57,22 @@ func (i *istiod) readMeshConfig(ctx context.Context) (MeshConfig, error) {
 	return c, err
 }
 
-// readCA scans the metrics line by line, because a parser would hold all of them in memory.
-func (p *pages) readCA(ctx context.Context) (ca CA, err error) {
+// readMetrics scans the metrics line by line, because a parser would hold all of them in memory.
+func (p *pages) readMetrics(ctx context.Context) (ca CA, rejected float64, err error) {
 	gauges := map[string]*time.Time{"citadel_server_root_cert_expiry_timestamp": &ca.RootExpiry, "citadel_server_cert_chain_expiry_timestamp": &ca.ChainExpiry}
 	err = p.read(ctx, "/metrics", func(body io.Reader) error {
 		lines := bufio.NewScanner(body)
 		lines.Buffer(nil, maxPageBytes) // a label may contain a whole error from Envoy
 		for lines.Scan() {
 			name, value, _ := strings.Cut(lines.Text(), " ")
-			if gauges[name] == nil {
-				continue
-			}
-			if seconds, err := strconv.ParseFloat(value, 64); err == nil && seconds > 0 {
-				*gauges[name] = time.Unix(int64(seconds), 0).UTC()
+			number, _ := strconv.ParseFloat(value, 64)
+			if strings.HasPrefix(name, "pilot_total_xds_rejects") {
+				rejected += number
+			} else if gauges[name] != nil && number > 0 {
+				*gauges[name] = time.Unix(int64(number), 0).UTC()
 			}
 		}
 		return lines.Err()
 	})
-	return ca, err
+	return ca, rejected, err
 }

@@ -71,13 +71,14 @@ type Reader struct {
 
 // istiod holds the findings for one of them.
 type istiod struct {
-	address string // host:port
-	release string
-	pages   *pages
-	proxies proxyCount
+	address    string // host:port
+	release    string
+	pages      *pages
+	proxies    proxyCount
+	rejections rejections
 
-	ca       CA
-	caReadAt time.Time
+	ca            CA
+	metricsReadAt time.Time
 
 	target     Target   // that its objects were compared with
 	checksum   uint64   // of its objects from Meshwright
@@ -133,7 +134,7 @@ func (r *Reader) Compare(ctx context.Context, target Target, revisions ...string
 			}
 			if err != nil {
 				errs = append(errs, fmt.Errorf("istiod at %s: %w", i.address, err))
-				i.readAt, i.caReadAt = time.Time{}, time.Time{} // it may be restarting
+				i.readAt, i.metricsReadAt = time.Time{}, time.Time{} // it may be restarting
 			}
 			return err != nil
 		})
@@ -142,10 +143,7 @@ func (r *Reader) Compare(ctx context.Context, target Target, revisions ...string
 	ask(func(i *istiod) error { return i.compare(ctx, target, r.config) })
 	r.awaitPush(ctx, target, asked)
 	proxies := map[string]ProxyStatus{}
-	ask(func(i *istiod) (err error) {
-		i.proxies, err = i.pages.readProxies(ctx, proxies)
-		return err
-	})
+	ask(func(i *istiod) error { return i.readProxies(ctx, proxies, r.config.SettleTime) })
 
 	report := r.report(target, asked, revisions)
 	if target.IsFromAPIServer() && len(report.Unused) > 0 {

@@ -41,6 +41,7 @@ func TestHealth(t *testing.T) {
 	s.replaceRoot()
 	s.expireCA()
 	s.rejectRoutes()
+	s.rejectCluster()
 	s.cutOffSidecarWithBundle()
 }
 
@@ -140,6 +141,25 @@ func (s *healthSite) rejectRoutes() {
 
 	rollout := hub.StartRollout(s.t, http.MethodPut, path, body, "{waves: [{clusters: [edge/a]}]}")
 	hub.WaitForRollout(s.t, rollout, "RolledBack", "a proxy rejects its configuration")
+	s.expectHealthy()
+}
+
+// rejectCluster follows a rejected Envoy cluster with a valid one, which makes istiod forget the rejection.
+func (s *healthSite) rejectCluster() {
+	s.cluster.Apply(s.t, mesh.Expand(s.t, `
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata: {name: theirs, namespace: "${NS}"}
+spec:
+  configPatches:
+  - applyTo: CLUSTER
+    match: {context: SIDECAR_OUTBOUND, cluster: {service: "catalog.${NS}.svc.cluster.local"}}
+    patch: {operation: MERGE, value: {common_lb_config: {healthy_panic_threshold: {value: 500}}}}`))
+	s.expectHealth(response.StateProgressing, "ProxySync")
+	addServiceOf(s.t, s.cluster, "third", "catalog", servicePort("http", 82, 9090))
+	s.expectHealth(response.StateDegraded, "ProxyRejection")
+
+	s.cluster.Kubectl(s.t, "delete envoyfilter theirs --namespace "+mesh.Namespace(s.t))
 	s.expectHealthy()
 }
 
