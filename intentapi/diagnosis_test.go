@@ -210,7 +210,7 @@ func TestRolloutHealth(t *testing.T) {
 			path := s.rollOut(c.ops...)
 			s.waitForSnapshots()
 			s.acknowledgeAll(s.connect("edge-1", clusters.AgentProtocol), "edge-1")
-			for _, w := range health.Workloads(s.store.State(), edge1) {
+			for _, w := range new(health.Cache).Workloads(s.store.State(), edge1) {
 				if w.Namespace == "bank" { // the app is not deployed yet
 					c.after = strings.Replace(c.after, `"workloads":[`, `"workloads":[{"workload":`+encode(t, w)+"},", 1)
 				}

@@ -16,6 +16,7 @@ const workloadsRecheckFactor = 3
 
 // agentWorkloads remembers which workloads each agent was given in the answer to its last report.
 type agentWorkloads struct {
+	cache health.Cache
 	given sync.Map // from a cluster's path to its givenWorkloads
 }
 
@@ -26,7 +27,7 @@ type givenWorkloads struct {
 
 // encode returns the workloads for the answer to a report.
 func (w *agentWorkloads) encode(st *state.State, cluster intent.Path) ([]byte, error) {
-	text, err := json.Marshal(health.Workloads(st, cluster))
+	text, err := json.Marshal(w.cache.Workloads(st, cluster))
 	w.given.Store(cluster, givenWorkloads{agentpb.Digest(text), st.Revision()})
 	return text, err
 }
@@ -38,7 +39,7 @@ func (w *agentWorkloads) areOutdated(st *state.State, cluster intent.Path) bool 
 	if !ok || given.revision == st.Revision() {
 		return false
 	}
-	if text, err := json.Marshal(health.Workloads(st, cluster)); err != nil || agentpb.Digest(text) != given.digest {
+	if text, err := json.Marshal(w.cache.Workloads(st, cluster)); err != nil || agentpb.Digest(text) != given.digest {
 		return true
 	}
 	w.given.CompareAndSwap(cluster, given, givenWorkloads{given.digest, st.Revision()})

@@ -7,26 +7,29 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// A Cache keeps the findings that depend only on the intents and on a cluster's own facts, until either
+// A Cache keeps the results that depend only on the intents and on a cluster's own facts, until either
 // changes. The zero value is ready, and is safe for concurrent use.
 type Cache struct {
-	mu       sync.Mutex // guards the rest
-	revision intent.Revision
-	intents  *intentCache
-	clusters map[intent.Path]*checks
+	mu     sync.Mutex // guards the rest, and the contents of each revisionCache
+	latest *revisionCache
 }
 
-func (c *Cache) checksOf(st *state.State, cluster intent.Path, facts *intent.ClusterFacts) *checks {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.intents == nil || st.Revision() > c.revision {
-		c.revision, c.intents, c.clusters = st.Revision(), newIntentCache(), map[intent.Path]*checks{}
+// revisionCache holds the results for one revision of the intents.
+type revisionCache struct {
+	state        *state.State // the first one with this revision; the later ones differ only in their reports
+	apps         appCache
+	trustDomains map[listKey][]string
+	clusters     map[intent.Path]*checks
+}
+
+// at returns the results for the revision of a State. The caller holds mu.
+func (c *Cache) at(st *state.State) *revisionCache {
+	if c.latest != nil && c.latest.state.Revision() == st.Revision() {
+		return c.latest
 	}
-	if st.Revision() < c.revision { // a request that began before the last write must not empty the cache
-		return c.intents.examine(st, cluster, facts)
+	r := &revisionCache{state: st, apps: appCache{}, trustDomains: map[listKey][]string{}, clusters: map[intent.Path]*checks{}}
+	if c.latest == nil || c.latest.state.Revision() < st.Revision() { // a request that began before the last write must not empty the cache
+		c.latest = r
 	}
-	if known := c.clusters[cluster]; known == nil || known.facts != facts {
-		c.clusters[cluster] = c.intents.examine(st, cluster, facts)
-	}
-	return c.clusters[cluster]
+	return r
 }

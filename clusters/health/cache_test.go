@@ -102,3 +102,14 @@ func BenchmarkReports(b *testing.B) {
 		}
 	})
 }
+
+// BenchmarkWorkloads measures the answer to an agent's report, for a shop with 500 services.
+func BenchmarkWorkloads(b *testing.B) {
+	m, cache := fleettest.NewMemoryStore(), &health.Cache{}
+	chain := fleettest.Chain{Shops: 10, MoreServices: 500 - fleettest.LocalServices}
+	m.MustApply(b, chain.Ops(b)...)
+	shop := chain.ShopOp(b, 1).Path
+	for b.Loop() {
+		cache.Workloads(m.State(), shop)
+	}
+}

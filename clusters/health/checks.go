@@ -53,16 +53,6 @@ var (
 	checkPortName          = &check{name: "PortName", summary: "a port has a different protocol", hop: response.HopRoute, cause: response.CauseWrongPort}
 )
 
-// intentCache holds results that depend on the intents alone. It is for one revision.
-type intentCache struct {
-	apps         appCache
-	trustDomains map[listKey][]string
-}
-
-func newIntentCache() *intentCache {
-	return &intentCache{apps: appCache{}, trustDomains: map[listKey][]string{}}
-}
-
 // checks collects the findings about one cluster.
 type checks struct {
 	*needs
@@ -71,13 +61,13 @@ type checks struct {
 
 	// These are set only while examine runs.
 	state     *state.State
-	cache     *intentCache
+	cache     *revisionCache
 	workloads map[intent.Workload]*intent.WorkloadFacts
 }
 
 // examine runs the checks that need the facts of no other cluster.
-func (c *intentCache) examine(st *state.State, cluster intent.Path, facts *intent.ClusterFacts) *checks {
-	e := &checks{needs: c.apps.needsOf(st, cluster), state: st, cache: c, facts: facts}
+func (c *revisionCache) examine(st *state.State, cluster intent.Path, facts *intent.ClusterFacts) *checks {
+	e := &checks{needs: c.apps.needsOf(c.state, cluster), state: st, cache: c, facts: facts}
 	defer func() { e.state, e.cache, e.workloads = nil, nil, nil }() // a Cache must not keep them alive
 	for _, text := range e.facts.Errors {
 		e.add(response.LevelUnknown, checkFacts, nil, "", "Some facts are unknown, because %s.", text)

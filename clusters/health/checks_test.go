@@ -30,7 +30,7 @@ func healthyFacts(st *state.State, cluster intent.Path) *intent.ClusterFacts {
 		Roots:   []string{fleetRoot}, Network: record.Network, Localities: []intent.Locality{{Region: record.Region, Zone: record.Zone}},
 		Namespaces: []intent.NamespaceFacts{{Name: "shop", Injection: "enabled"}},
 	}
-	for _, w := range health.Workloads(st, cluster) {
+	for _, w := range new(health.Cache).Workloads(st, cluster) {
 		f := intent.WorkloadFacts{Workload: w, HasReadyPod: true, Pods: []intent.PodFacts{{ServiceAccount: "client", DataPlane: intent.Sidecar, DNSCapture: true}}}
 		switch {
 		case w.IsGateway:

@@ -13,10 +13,11 @@ import (
 
 // An Evaluator checks the clusters of one State at one time. Only one goroutine may use it.
 type Evaluator struct {
-	state  *state.State
-	now    time.Time
-	cache  *Cache
-	trusts map[listKey][]trustGroup
+	state   *state.State
+	now     time.Time
+	cache   *Cache
+	results *revisionCache // of cache; nil until a cluster has facts
+	trusts  map[listKey][]trustGroup
 }
 
 // NewEvaluator returns an Evaluator. The cache must be nil if the State is not a committed one.
@@ -41,7 +42,7 @@ func (v *Evaluator) Report(cluster intent.Path, isAgentConnected bool) *Report {
 	}
 
 	// The remaining checks depend on the time or on other clusters.
-	e := *v.cache.checksOf(v.state, cluster, r.facts)
+	e := *v.checksOf(cluster, r.facts)
 	e.findings = slices.Clone(e.findings)
 	r.isCurrent = isAgentConnected && v.isReporting(cluster)
 	if !r.isCurrent {
@@ -59,6 +60,18 @@ func (v *Evaluator) Report(cluster intent.Path, isAgentConnected bool) *Report {
 	return r
 }
 
+func (v *Evaluator) checksOf(cluster intent.Path, facts *intent.ClusterFacts) *checks {
+	v.cache.mu.Lock()
+	defer v.cache.mu.Unlock()
+	if v.results == nil {
+		v.results = v.cache.at(v.state)
+	}
+	if known := v.results.clusters[cluster]; known == nil || known.facts != facts {
+		v.results.clusters[cluster] = v.results.examine(v.state, cluster, facts)
+	}
+	return v.results.clusters[cluster]
+}
+
 func (v *Evaluator) isReporting(cluster intent.Path) bool {
 	return v.now.Sub(v.state.AgentStatus(cluster).At) <= clusters.MaxReportAge
 }
@@ -66,7 +79,7 @@ func (v *Evaluator) isReporting(cluster intent.Path) bool {
 // Errors describes the errors of a cluster that concern some intents or its record, as far as canSee accepts
 // them. The cluster must have facts. Errors compares nothing with other clusters, so it is cheap enough for each write.
 func (v *Evaluator) Errors(cluster intent.Path, paths []intent.Path, canSee func(intent.Path) bool) (messages []string) {
-	for _, f := range v.cache.checksOf(v.state, cluster, v.state.Facts(cluster).Facts).findings {
+	for _, f := range v.checksOf(cluster, v.state.Facts(cluster).Facts).findings {
 		if f.level != response.LevelError || f.visibleSubject(cluster, canSee) == "" {
 			continue
 		}

@@ -86,17 +86,20 @@ type callKey struct {
 }
 
 // appCache lets clusters share the needs of their apps. Rollouts give some clusters another State.
-type appCache map[appKey]*app
+type appCache map[groupKey]map[string]*app
 
-type appKey struct {
+type groupKey struct {
 	state *state.State
 	group intent.Path
-	name  string
 }
 
 // Workloads returns the workloads whose facts the agent of a cluster should report, in a fixed order.
-func Workloads(st *state.State, cluster intent.Path) []intent.Workload {
-	out, n := []intent.Workload{}, appCache{}.needsOf(st, cluster)
+func (c *Cache) Workloads(st *state.State, cluster intent.Path) []intent.Workload {
+	c.mu.Lock()
+	intents := c.at(st)
+	out, n := []intent.Workload{}, intents.apps.needsOf(intents.state, cluster)
+	c.mu.Unlock()
+
 	for _, g := range n.gateways {
 		out = append(out, g.Workload)
 	}
@@ -136,11 +139,11 @@ func (c appCache) needsOf(st *state.State, cluster intent.Path) *needs {
 			if !st.Includes(p.ClusterSelector(), object) {
 				continue
 			}
-			key := appKey{st, o.Path, p.App}
+			key := groupKey{st, o.Path}
 			if c[key] == nil {
-				c[key] = newApp(st, o, p.App)
+				c[key] = appsOf(st, o)
 			}
-			a := c[key]
+			a := c[key][p.App]
 			plane := st.DataPlane(o.Path, p.App, object)
 			n.apps = append(n.apps, placedApp{a, plane})
 			for role, list := range a.viaGateway {
@@ -177,11 +180,17 @@ type listKey struct {
 
 func keyOf(list []intent.Path) listKey { return listKey{&list[0], len(list)} }
 
-func newApp(st *state.State, group *intent.Object, name string) *app {
-	a := &app{viaGateway: map[intent.GatewayRole][]intent.Path{}, called: map[[2]string]intent.Path{}}
+// appsOf returns the needs of the apps that a group places, by name.
+func appsOf(st *state.State, group *intent.Object) map[string]*app {
+	apps := map[string]*app{}
+	for _, p := range group.GroupSpec().Placements {
+		apps[p.App] = &app{viaGateway: map[intent.GatewayRole][]intent.Path{}, called: map[[2]string]intent.Path{}}
+	}
+
 	for in := range st.List(intent.KindService, group.Path) {
 		spec := in.ServiceSpec()
-		if spec.App != name {
+		a := apps[spec.App]
+		if a == nil {
 			continue
 		}
 		if spec.ExternalSupport {
@@ -198,13 +207,14 @@ func newApp(st *state.State, group *intent.Object, name string) *app {
 	}
 	for _, client := range clients {
 		spec := client.ClientSpec()
-		if spec.App != name || intent.ClientGroup(client) != group.Path {
+		a := apps[spec.App]
+		if a == nil || intent.ClientGroup(client) != group.Path {
 			continue
 		}
 		in := st.Get(client.Path.Service())
 		a.outgoing = addCall(a.outgoing, st, in, client)
 		a.called[[2]string{st.Namespace(in.Path), in.ServiceSpec().ServiceName}] = client.Path
-		account := cmp.Or(spec.ServiceAccount, group.GroupSpec().ServiceAccounts[name])
+		account := cmp.Or(spec.ServiceAccount, group.GroupSpec().ServiceAccounts[spec.App])
 		for _, namespace := range st.ClientNamespaces(client) {
 			a.addCaller(client.Path, workload{
 				Workload: intent.Workload{Namespace: namespace, Selector: st.PodLabels(client)},
@@ -214,20 +224,23 @@ func newApp(st *state.State, group *intent.Object, name string) *app {
 	}
 	for o := range st.List(intent.KindExternalService, group.Path) {
 		spec := o.ExternalServiceSpec()
-		if spec.App != name {
+		a := apps[spec.App]
+		if a == nil {
 			continue
 		}
 		if spec.EgressGateway {
 			a.viaGateway[intent.Egress] = append(a.viaGateway[intent.Egress], o.Path)
 		}
-		a.addCaller(o.Path, workload{Workload: intent.Workload{Namespace: st.Namespace(o.Path), Selector: st.AppLabels(group.Path, name)}, project: group.Path.Project(), isInMesh: true})
+		a.addCaller(o.Path, workload{Workload: intent.Workload{Namespace: st.Namespace(o.Path), Selector: st.AppLabels(group.Path, spec.App)}, project: group.Path.Project(), isInMesh: true})
 	}
 
-	if account := group.GroupSpec().ServiceAccounts[name]; len(a.workloads) == 0 && account != "" {
-		pods := intent.Workload{Namespace: st.Namespace(group.Path), Selector: st.AppLabels(group.Path, name)}
-		a.addCaller(group.Path, workload{Workload: pods, project: group.Path.Project(), account: account, hasNoCalls: true})
+	for name, a := range apps {
+		if account := group.GroupSpec().ServiceAccounts[name]; len(a.workloads) == 0 && account != "" {
+			pods := intent.Workload{Namespace: st.Namespace(group.Path), Selector: st.AppLabels(group.Path, name)}
+			a.addCaller(group.Path, workload{Workload: pods, project: group.Path.Project(), account: account, hasNoCalls: true})
+		}
 	}
-	return a
+	return apps
 }
 
 // addCaller adds the pods that make the calls of an intent. Intents that expect the same of the pods share a workload.

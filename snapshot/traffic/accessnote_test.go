@@ -90,7 +90,8 @@ func TestPeers(t *testing.T) {
 		},
 		"default account": {
 			[]intent.Op{asDefault},
-			response.CauseNotAClient, []string{denied + ", because other apps may also run under the service account default"},
+			response.CauseNotAClient,
+			[]string{denied + ", because other apps may also run under the service account default"},
 		},
 		"allowed with an unknown account": {
 			[]intent.Op{fleettest.PutOp(t, own, fleettest.GroupSpec("shop", 0, 0)), allow},
