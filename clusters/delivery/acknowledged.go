@@ -106,9 +106,14 @@ func (e *evidence) xdsRevision() intent.Revision {
 	return revision
 }
 
-// bundleRevision returns the revision of the installer's bundle if it has applied all of it, or 0.
+// ignoresBundle reports whether istiod does not use objects that the agent has applied to the API server.
+func (e *evidence) ignoresBundle() bool {
+	return e.summary.Delivery == intent.DeliverBundle && e.agent != nil && e.agent.UnusedCount() > 0
+}
+
+// bundleRevision returns the revision of the installer's bundle if all of it is in use, or 0.
 func (e *evidence) bundleRevision() intent.Revision {
-	if e.installer == nil || e.installer.Failed > 0 || e.installer.Error != "" {
+	if e.installer == nil || e.installer.Failed > 0 || e.installer.Error != "" || e.ignoresBundle() {
 		return 0
 	}
 	return e.installer.Revision
@@ -122,7 +127,7 @@ func (e *evidence) acknowledgedRevision(h *history) intent.Revision {
 		revision = min(revision, e.xdsRevision())
 	}
 	needsInstaller := e.summary.Delivery == intent.DeliverBundle || e.summary.HasAmbientPods()
-	if e.installer == nil && needsInstaller || e.installer != nil && e.installer.State != response.StateInSync {
+	if e.installer == nil && needsInstaller || e.installer != nil && (e.installer.State != response.StateInSync || e.ignoresBundle()) {
 		revision = min(revision, e.bundleRevision())
 	}
 	// A channel confirms only its own changes, so the other one may know a later revision that holds for both.

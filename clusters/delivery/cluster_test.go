@@ -178,3 +178,16 @@ func TestReplicas(t *testing.T) {
 	second.Close()
 	expect(t, "without it", []string{"InSync ", "InSync"}, state())
 }
+
+// TestIgnoredBundle checks that objects in the API server count only if istiod uses them.
+func TestIgnoredBundle(t *testing.T) {
+	r, spec := newRig(t), fleettest.ClusterSpec(0)
+	spec.Delivery = intent.DeliverBundle
+	r.put(c0, spec)
+	r.acknowledgeAll(r.connect(c0, clusters.AgentProtocol), c0)
+	r.install("")
+	for used, want := range map[int][]any{40: {"InSync", r.State().Revision()}, 0: {"Unverified", intent.Revision(0)}} {
+		r.agentReports(intent.AgentReport{Istiods: []intent.Istiod{{Name: "i"}}, Objects: 40, Used: used})
+		expect(t, "the intent and the confirmed revision", want, []any{r.states(servicePath)["edge/c0"], r.observer.Acknowledged(t.Context(), r.State(), c0)[c0]})
+	}
+}

@@ -154,6 +154,8 @@ func (j *judgment) checkAgentComplaints() {
 		if i := slices.IndexFunc(a.SurplusObjects, j.failures.includes); i >= 0 {
 			j.add(response.StateUnverified, describeFailedObject(a.SurplusObjects[i]))
 		}
+	case j.ignoresBundle() && !j.ignoresIstiod:
+		j.checkFailures("istiod does not use", a.UnusedCount(), a.Failures(), response.StateUnverified)
 	case len(j.overXDS) == 0, j.ignoresIstiod, a.AckError != "": // an istiod that is starting lacks objects, but rejects none
 	case len(a.Unused)+a.UnusedCount() > 0 && j.isReported():
 		count := 0

@@ -135,12 +135,14 @@ func addError(f *intent.ClusterFacts, subject string, err error) {
 
 // Encode returns facts as JSON. It leaves out the last workloads if they exceed the hub's limit.
 func Encode(f *intent.ClusterFacts) ([]byte, error) {
+	errs := slices.Clip(f.Errors)
 	for {
 		text, err := json.Marshal(f)
 		if err != nil || len(text) <= intent.MaxFactsBytes || f.Kubernetes == nil || len(f.Kubernetes.Workloads) == 0 {
 			return text, err
 		}
 		f.Kubernetes.Workloads = f.Kubernetes.Workloads[:len(f.Kubernetes.Workloads)*9/10]
+		f.Errors = append(errs, "the cluster has more workloads than fit into a report")
 	}
 }
 
