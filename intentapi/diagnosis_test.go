@@ -188,7 +188,7 @@ func TestRolloutHealth(t *testing.T) {
 	const passes = "acme/edge-1 confirmed the change (evidence: proxies)"
 	own := []string{op("PUT", clientPath+"/access-points/write", `,"body":{"spec":{"action":"ALLOW","url":["/basket"],"access":["POST"]}}`)}
 	absent, rejecting := withProxyProblem(intent.ProxyAbsent, "a"), withProxyProblem(intent.ProxyRejecting, "a")
-	const fails = "acme/edge-1 in wave 1 is degraded since the change: a proxy rejects its configuration"
+	const fails = "acme/edge-1 in wave 1 rejects the change: a proxy rejects its configuration"
 	for name, c := range map[string]struct {
 		ops           []string
 		before, after string
@@ -197,6 +197,7 @@ func TestRolloutHealth(t *testing.T) {
 	}{
 		"no problem":                         {own, healthyFacts, healthyFacts, response.StateHealthy, passes},
 		"a proxy that is not up to date yet": {own, healthyFacts, withProxyProblem(intent.ProxyPending, ""), response.StateProgressing, "it waits for acme/edge-1"},
+		"a problem that may pass":            {own, healthyFacts, absent, response.StateDegraded, "it waits for acme/edge-1 to recover: a proxy has not received the configuration from istiod"},
 		"a new problem":                      {own, healthyFacts, rejecting, response.StateDegraded, fails},
 		"an old problem in a new pod":        {own, absent, withProxyProblem(intent.ProxyAbsent, "b"), response.StateHealthy, passes},
 		"a new problem after another one":    {own, absent, rejecting, response.StateDegraded, fails},

@@ -25,6 +25,7 @@ type ClusterFacts struct {
 	Meshes     []MeshFacts      `json:"meshes,omitempty"`     // of the istiods that have answered
 	Kubernetes *KubernetesFacts `json:"kubernetes,omitempty"` // nil: unknown
 	Errors     []string         `json:"errors,omitempty"`     // why some facts are missing
+	IsRetrying bool             `json:"isRetrying,omitempty"` // they went missing only recently, and are worth waiting for
 }
 
 // MeshFacts are the release and the mesh configuration of an istiod.
@@ -152,6 +153,8 @@ type ServiceFacts struct {
 	NodeAddresses []string    `json:"nodeAddresses,omitempty"` // for a gateway of the type NodePort
 	IsHeadless    bool        `json:"isHeadless,omitempty"`
 
+	// UnresolvedHosts are the Hosts of a gateway that the agent could not compare with its addresses.
+	UnresolvedHosts []string `json:"unresolvedHosts,omitempty"`
 	// HasUnselectedPods is true if a pod has the workload's labels, but no Service of a workload with these labels selects it.
 	HasUnselectedPods bool `json:"hasUnselectedPods,omitempty"`
 	// Overlaps lists the selectors of the other services in the namespace for which a pod of this Service is such a pod.
@@ -195,7 +198,7 @@ func DecodeClusterFacts(text []byte) (*ClusterFacts, error) {
 		for _, w := range k.Workloads {
 			lengths = append(lengths, len(w.Pods), len(w.Proxies), len(w.ForeignPolicies))
 			if s := w.Service; s != nil {
-				lengths = append(lengths, len(s.Ports), len(s.Addresses), len(s.NodeAddresses), len(s.Overlaps))
+				lengths = append(lengths, len(s.Ports), len(s.Addresses), len(s.NodeAddresses), len(s.Overlaps), len(s.UnresolvedHosts))
 				for _, p := range s.Ports {
 					lengths = append(lengths, len(p.TargetPorts))
 				}

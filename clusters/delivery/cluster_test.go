@@ -190,4 +190,8 @@ func TestIgnoredBundle(t *testing.T) {
 		r.agentReports(intent.AgentReport{Istiods: []intent.Istiod{{Name: "i"}}, Objects: 40, Used: used})
 		expect(t, "the intent and the confirmed revision", want, []any{r.states(servicePath)["edge/c0"], r.observer.Acknowledged(t.Context(), r.State(), c0)[c0]})
 	}
+	r.agentReports(intent.AgentReport{ReadError: "no token"})
+	expect(t, "an istiod that can't be read", "Unverified", r.states(servicePath)["edge/c0"])
+	r.agentReports(intent.AgentReport{Surplus: 1})
+	expect(t, "a leftover object", "Unverified istiod has 1 surplus object", r.clusterState())
 }

@@ -80,6 +80,9 @@ func (e *evidence) sync(s scope) obstacles {
 	if len(s.inBundle) > 0 {
 		j.checkInstaller()
 	}
+	if e.summary.Delivery == intent.DeliverBundle && e.xds.ViaAgent && e.agent != nil && len(s.inBundle) > 0 && !s.ignoresIstiod {
+		j.checkBundleReadBack()
+	}
 	return j.obstacles
 }
 
@@ -181,6 +184,16 @@ func (j *judgment) checkIstiod(isReportDue bool) {
 	mayBeSurplus := j.isRemoval && a.Surplus > len(a.SurplusObjects)
 	if hasSurplus || mayBeSurplus {
 		j.add(response.StateUnverified, explainExtraneous(a.Surplus))
+	}
+}
+
+// checkBundleReadBack is like checkIstiod for an istiod that reads everything from the API server, and so acknowledges nothing.
+func (j *judgment) checkBundleReadBack() {
+	if j.agent.ReadError != "" {
+		j.add(response.StateUnverified, "the agent can't read istiod's configuration: "+j.agent.ReadError)
+	}
+	if j.isWhole && j.agent.Surplus > 0 {
+		j.add(response.StateUnverified, explainExtraneous(j.agent.Surplus))
 	}
 }
 

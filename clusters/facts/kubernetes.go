@@ -9,6 +9,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/clusters/istiod"
 )
 
 // metadata has the fields of an object's metadata that facts depend on.
@@ -77,10 +78,10 @@ type cluster struct {
 }
 
 // readCluster returns the objects that the workloads depend on. It continues after an error, so that all watches keep running.
-func (v *view) readCluster(ctx context.Context, workloads []intent.Workload) (*cluster, error) {
+func (v *view) readCluster(ctx context.Context, workloads []intent.Workload, meshes []istiod.MeshConfig) (*cluster, error) {
 	c := &cluster{ztunnels: map[string][]*pod{}, labels: map[string]namespaceLabels{}, namespaces: map[string]*namespace{}}
 	istioPods, podsErr := watched[podObject](ctx, v, "pods", url.Values{"labelSelector": {"app in (istiod,ztunnel)"}})
-	for _, p := range activePods(istioPods) {
+	for _, p := range withoutImpostors(activePods(istioPods), meshes) {
 		if p.istiod != nil {
 			c.istiods = append(c.istiods, *p.istiod)
 		} else {
@@ -111,6 +112,20 @@ func (v *view) readCluster(ctx context.Context, workloads []intent.Workload) (*c
 		c.namespaces[w.Namespace] = newNamespace(w.Namespace, workloads, services, activePods(pods))
 	}
 	return c, err
+}
+
+// withoutImpostors keeps only the pods in the system namespaces if an istiod runs there. Any tenant
+// can give its own pods the labels of istiod or ztunnel.
+func withoutImpostors(pods []*pod, meshes []istiod.MeshConfig) []*pod {
+	namespaces := []string{"istio-system", "kube-system"}
+	for _, m := range meshes {
+		namespaces = append(namespaces, m.RootNamespace)
+	}
+	trusted := slices.DeleteFunc(slices.Clone(pods), func(p *pod) bool { return !slices.Contains(namespaces, p.namespace()) })
+	if slices.ContainsFunc(trusted, func(p *pod) bool { return p.istiod != nil }) {
+		return trusted
+	}
+	return pods
 }
 
 func activePods(pods []*pod) []*pod {

@@ -33,7 +33,7 @@ func newNamespace(name string, workloads []intent.Workload, services []*service,
 		if s := n.services[w.Service]; s != nil {
 			remaining, ok := n.unselected[w.Selector]
 			if !ok {
-				remaining = n.selectPods(selectorOf(w))
+				remaining = n.podsOf(w)
 			}
 			// A Service without a selector may have any pod as an endpoint, so it leaves none.
 			n.unselected[w.Selector] = slices.DeleteFunc(remaining, newSelector(s.Spec.Selector).selects)
@@ -49,6 +49,17 @@ func (n *namespace) selectPods(s selector) (out []*pod) {
 		}
 	}
 	return out
+}
+
+// podsOf returns the pods of a workload. A Job, such as a Helm hook, often has the labels of its
+// app, but is a part of a service only if the Service selects it.
+func (n *namespace) podsOf(w intent.Workload) []*pod {
+	return slices.DeleteFunc(n.selectPods(selectorOf(w)), func(p *pod) bool { return p.isJob && w.Service != "" && !n.isBehindService(w, p) })
+}
+
+func (n *namespace) isBehindService(w intent.Workload, p *pod) bool {
+	s := n.services[w.Service]
+	return s != nil && newSelector(s.Spec.Selector).selects(p)
 }
 
 // otherServices names the Services that belong to no workload, and that Meshwright did not create.
@@ -69,10 +80,16 @@ func (n *namespace) workloadFacts(w intent.Workload, pods []*pod, nodeAddresses 
 		if !slices.Contains(out.Pods, p.facts) {
 			out.Pods = append(out.Pods, p.facts)
 		}
-		out.HasReadyPod = out.HasReadyPod || p.isReady
 	}
 	out.Pods = distinct(out.Pods)
-	out.IsStarting = !out.HasReadyPod && slices.ContainsFunc(pods, func(p *pod) bool { return now.Before(p.startingUntil) })
+
+	// A ready replica is no help to a Service that selects only the primary.
+	serving := slices.DeleteFunc(slices.Clone(pods), func(p *pod) bool { return !n.isBehindService(w, p) })
+	if len(serving) == 0 {
+		serving = pods
+	}
+	out.HasReadyPod = slices.ContainsFunc(serving, func(p *pod) bool { return p.isReady })
+	out.IsStarting = !out.HasReadyPod && slices.ContainsFunc(serving, func(p *pod) bool { return now.Before(p.startingUntil) })
 	if s := n.services[w.Service]; s != nil {
 		out.Service = n.serviceFacts(w, s, pods, nodeAddresses)
 	}

@@ -71,3 +71,27 @@ func TestPodStates(t *testing.T) {
 		}
 	}
 }
+
+// TestPodsOfService checks that neither a ready replica nor a migration Job speaks for the primary's Service.
+func TestPodsOfService(t *testing.T) {
+	pods := summarize[podObject](t, "metadata: {labels: {app: db, role: primary}}",
+		"{metadata: {labels: {app: db, role: replica}}, status: {conditions: [{type: Ready, status: 'True'}]}}",
+		"{metadata: {labels: {app: db, job-name: migrate}}, spec: {serviceAccountName: migrate}}")
+	w := intent.Workload{Service: "primary", Selector: "app=db"}
+	n := newNamespace("", []intent.Workload{w}, summarize[service](t, "{metadata: {name: primary}, spec: {selector: {role: primary}}}"), pods)
+
+	want := intent.WorkloadFacts{Workload: w, Pods: []intent.PodFacts{{ServiceAccount: "default"}}, Service: &intent.ServiceFacts{HasUnselectedPods: true}}
+	if diff := cmp.Diff(want, n.workloadFacts(w, n.podsOf(w), nil, epoch)); diff != "" {
+		t.Errorf("the facts (-want +got):\n%s", diff)
+	}
+}
+
+func TestIstiodOfTenant(t *testing.T) {
+	pods := summarize[podObject](t, "metadata: {namespace: apps, labels: {app: istiod}}", "metadata: {namespace: istio-system, labels: {app: istiod}}")
+	if !slices.Equal(withoutImpostors(pods, nil), pods[1:]) {
+		t.Error("a tenant's pod counts as an istiod")
+	}
+	if !slices.Equal(withoutImpostors(pods[:1], nil), pods[:1]) {
+		t.Error("the only istiod is ignored, because it is not in the root namespace")
+	}
+}

@@ -41,9 +41,12 @@ type pod struct {
 	proxyStartedAt  time.Time // zero unless the proxy is running
 	hasStartedProxy bool      // the proxy is running or in a crash loop
 	isReady         bool
+	isJob           bool
 }
 
 func (p *pod) name() string { return p.id[:strings.LastIndexByte(p.id, '.')] }
+
+func (p *pod) namespace() string { return p.id[len(p.name())+1:] }
 
 // portNumber returns the number of a target port, or 0 if the pod has no port of that name.
 func (p *pod) portNumber(target intstr.IntOrString) int {
@@ -104,7 +107,7 @@ func (p podObject) summary() *pod {
 	out := &pod{
 		id: m.Name + "." + m.Namespace, node: p.Spec.NodeName, labels: newSelector(m.Labels).labelSet(), facts: p.facts(),
 		includedPorts: *cmp.Or(m.Annotations.IncludedPorts, new("*")), excludedPorts: m.Annotations.ExcludedPorts,
-		startingUntil: m.CreationTimestamp.Add(startGrace),
+		startingUntil: m.CreationTimestamp.Add(startGrace), isJob: m.Labels["job-name"] != "",
 	}
 	if m.Labels["app"] == "istiod" {
 		out.istiod = new(p.istiodFacts())

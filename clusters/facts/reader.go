@@ -1,5 +1,5 @@
 // Package facts reads the facts of a cluster from its istiods and its API server. An agent reports
-// them, and package doctor judges them.
+// them, and package health judges them.
 package facts
 
 import (
@@ -26,12 +26,16 @@ import (
 // startTimeout limits how long Read waits for new watches, so that a slow API server does not hold up the agent's reports.
 const startTimeout = 3 * time.Second
 
+// retryPeriod is how long a failure of the API server counts as temporary.
+const retryPeriod = time.Minute
+
 // Reader reads the facts of one cluster. Only one goroutine may use it.
 type Reader struct {
 	apiServer *apiServer // nil: there is none to ask
 	proxies   proxyTracker
 	roots     *rootHistory
 	resolver  resolver
+	readAt    time.Time // when all watches last worked
 }
 
 // NewReader returns a Reader that keeps the history of the mesh's roots in dataDir. If kubernetes is
@@ -71,11 +75,13 @@ func (r *Reader) Read(ctx context.Context, workloads []intent.Workload, seen ist
 func (r *Reader) addKubernetesFacts(ctx context.Context, out *intent.ClusterFacts, workloads []intent.Workload, seen istiod.Observation, now time.Time) {
 	v := &view{apiServer: r.apiServer, deadline: time.Now().Add(startTimeout), used: map[*watch]bool{}}
 	defer v.stopUnusedWatches()
-	c, err := v.readCluster(ctx, workloads)
+	c, err := v.readCluster(ctx, workloads, seen.Meshes)
 	if err != nil {
 		addError(out, "the agent can't read from the API server", err)
+		out.IsRetrying = now.Sub(r.readAt) < retryPeriod
 		return
 	}
+	r.readAt = now
 
 	k := &intent.KubernetesFacts{Istiods: c.istiods, Localities: c.localities}
 	if len(k.Istiods) == 0 {
@@ -105,7 +111,7 @@ func (r *Reader) addKubernetesFacts(ctx context.Context, out *intent.ClusterFact
 
 func (r *Reader) readWorkload(ctx context.Context, c *cluster, w intent.Workload, seen istiod.Observation, now time.Time) intent.WorkloadFacts {
 	n := c.namespaces[w.Namespace]
-	pods := n.selectPods(selectorOf(w))
+	pods := n.podsOf(w)
 	out := n.workloadFacts(w, pods, c.nodeAddresses, now)
 	out.Proxies = r.proxies.problems(c.proxiesOf(pods), seen, r.roots.hasOldRoot, now)
 	if w.Service == "" {

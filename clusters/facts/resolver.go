@@ -30,7 +30,10 @@ func (r resolver) addHosts(ctx context.Context, s *intent.ServiceFacts, hosts st
 		own = append(own, r.resolve(ctx, address, now)...)
 	}
 	for host := range strings.SplitSeq(hosts, ",") {
-		if intersects(own, r.resolve(ctx, host, now)) {
+		switch addresses := r.resolve(ctx, host, now); {
+		case len(addresses) == 0 || len(own) == 0:
+			s.UnresolvedHosts = append(s.UnresolvedHosts, host)
+		case intersects(own, addresses):
 			s.Addresses = distinct(append(s.Addresses, host))
 		}
 	}

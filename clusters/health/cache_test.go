@@ -54,7 +54,7 @@ func TestCache(t *testing.T) {
 	}{
 		{"all is well", func() {}, "[] [] [] []"},
 		{"a shop's facts", func() { changeFacts(1, func(f *intent.ClusterFacts) { f.Meshes[0].DNSCapture = false }) }, "[] [DNSCapture] [] []"},
-		{"a shop's root", func() { changeFacts(2, func(f *intent.ClusterFacts) { f.Kubernetes.Roots[0] = otherRoot }) }, "[RootCA] [DNSCapture] [RootCA] []"},
+		{"a shop's root", func() { changeFacts(2, func(f *intent.ClusterFacts) { f.Kubernetes.Roots[0] = otherRoot }) }, "[] [DNSCapture] [RootCA] []"},
 		{"the center's root", func() { changeFacts(0, func(f *intent.ClusterFacts) { f.Kubernetes.Roots[0] = otherRoot }) }, "[RootCA] [DNSCapture,RootCA] [] [RootCA]"},
 		{"an intent", func() {
 			client := fleettest.ClientSpec()

@@ -105,3 +105,22 @@ func TestStrangerWithClientAccount(t *testing.T) {
 		}
 	}
 }
+
+// TestClientOfAnotherProject checks that its pods neither degrade the service nor are shown to the service's owner.
+func TestClientOfAnotherProject(t *testing.T) {
+	service, cluster := fleettest.ServicePath(0, 0), fleettest.ClusterPath(1)
+	m := newStore(t, func(i *intents) {
+		client := fleettest.ClientSpec()
+		client.Group, client.ServiceAccount = &intent.GroupRef{Project: "q", CompositeApp: "ca", Version: "v1", Group: "g0"}, "audit"
+		group := intent.Path(strings.Replace(string(fleettest.GroupPath(0)), "/p/", "/q/", 1))
+		i.more = []intent.Op{fleettest.PutOp(t, group, fleettest.GroupSpec("office", 1, 1)), fleettest.PutOp(t, service+"/clients/audit", client)}
+	})
+	acknowledge(t, m, report(cluster, healthyFacts(m.State(), cluster), fleettest.Epoch)...)
+
+	r := reportOf(m.State(), cluster)
+	_, hidden := r.Findings("", func(p intent.Path) bool { return p.IsWithin(service.Project()) }, readAll)
+	got := fmt.Sprintln(r.Condition(service).State, r.Condition(service+"/clients/audit").State, r.Condition("").State, hidden)
+	if want := "Healthy Degraded Degraded 1\n"; got != want {
+		t.Errorf("the service, the client, the cluster and the hidden findings are %q, want %q", got, want)
+	}
+}

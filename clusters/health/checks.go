@@ -69,8 +69,12 @@ type checks struct {
 func (c *revisionCache) examine(st *state.State, cluster intent.Path, facts *intent.ClusterFacts) *checks {
 	e := &checks{needs: c.apps.needsOf(c.state, cluster), state: st, cache: c, facts: facts}
 	defer func() { e.state, e.cache, e.workloads = nil, nil, nil }() // a Cache must not keep them alive
+	level := response.LevelUnknown
+	if facts.IsRetrying { // a restart of the API server must not let a degraded cluster pass as ready
+		level = response.LevelProgressing
+	}
 	for _, text := range e.facts.Errors {
-		e.add(response.LevelUnknown, checkFacts, nil, "", "Some facts are unknown, because %s.", text)
+		e.add(level, checkFacts, nil, "", "Some facts are unknown, because %s.", text)
 	}
 	k := e.facts.Kubernetes
 	if len(e.facts.Errors) == 0 && (len(e.facts.Meshes) == 0 || k == nil || len(k.Istiods) == 0 || len(k.Roots) == 0) {

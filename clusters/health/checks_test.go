@@ -260,6 +260,13 @@ func TestFindings(t *testing.T) {
 		{"a gateway that has moved", nil, func(f *facts) {
 			f.knownAddresses, f.gateway.Service.Addresses = f.gateway.Service.Addresses, []string{"192.0.2.7"}
 		}},
+		{"an API server that is restarting", nil, func(f *facts) {
+			f.server.Kubernetes, f.server.Errors, f.server.IsRetrying = nil, []string{"the watch has expired"}, true
+		}},
+		{"a gateway whose DNS name can't be looked up now", func(i *intents) { i.server.Gateways[0].Addresses = []string{"gateway.example"} }, func(f *facts) {
+			s := f.gateway.Service
+			f.knownAddresses, s.UnresolvedHosts, s.Addresses = s.Addresses, s.Addresses, []string{"192.0.2.7"}
+		}},
 		{"a gateway with a DNS name", func(i *intents) { i.server.Gateways[0].Addresses = []string{"gateway.example"} }, func(f *facts) {
 			f.gateway.Service.Addresses = []string{"192.0.2.7"}
 		}},

@@ -72,7 +72,8 @@ func (e *checks) checkAddresses(w *workload, s *intent.ServiceFacts, usesNodePor
 	var lost, unverified []string
 	for _, a := range g.Addresses {
 		switch {
-		case slices.Contains(actual, a) || len(s.NodeAddresses) == intent.MaxFactValues: // a full list may omit the node
+		case slices.Contains(actual, a), slices.Contains(s.UnresolvedHosts, a):
+		case len(s.NodeAddresses) == intent.MaxFactValues: // a full list may omit the node
 		case slices.Contains(e.state.Facts(e.cluster).KnownAddresses, a):
 			lost = append(lost, a)
 		case isIPAddress(a):

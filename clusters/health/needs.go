@@ -56,7 +56,7 @@ type app struct {
 type workload struct {
 	intent.Workload
 	intents  [][]intent.Path // that depend on the pods
-	project  intent.Path     // that owns the pods; "" for a gateway
+	group    intent.Path     // that owns the pods; "" for a gateway
 	account  string          // "" if any will do
 	isInMesh bool
 
@@ -218,7 +218,7 @@ func appsOf(st *state.State, group *intent.Object) map[string]*app {
 		for _, namespace := range st.ClientNamespaces(client) {
 			a.addCaller(client.Path, workload{
 				Workload: intent.Workload{Namespace: namespace, Selector: st.PodLabels(client)},
-				project:  group.Path.Project(), account: account, isInMesh: in.ServiceSpec().HasSidecar() && !spec.Plaintext,
+				group:    group.Path, account: account, isInMesh: in.ServiceSpec().HasSidecar() && !spec.Plaintext,
 			})
 		}
 	}
@@ -231,13 +231,13 @@ func appsOf(st *state.State, group *intent.Object) map[string]*app {
 		if spec.EgressGateway {
 			a.viaGateway[intent.Egress] = append(a.viaGateway[intent.Egress], o.Path)
 		}
-		a.addCaller(o.Path, workload{Workload: intent.Workload{Namespace: st.Namespace(o.Path), Selector: st.AppLabels(group.Path, spec.App)}, project: group.Path.Project(), isInMesh: true})
+		a.addCaller(o.Path, workload{Workload: intent.Workload{Namespace: st.Namespace(o.Path), Selector: st.AppLabels(group.Path, spec.App)}, group: group.Path, isInMesh: true})
 	}
 
 	for name, a := range apps {
 		if account := group.GroupSpec().ServiceAccounts[name]; len(a.workloads) == 0 && account != "" {
 			pods := intent.Workload{Namespace: st.Namespace(group.Path), Selector: st.AppLabels(group.Path, name)}
-			a.addCaller(group.Path, workload{Workload: pods, project: group.Path.Project(), account: account, hasNoCalls: true})
+			a.addCaller(group.Path, workload{Workload: pods, group: group.Path, account: account, hasNoCalls: true})
 		}
 	}
 	return apps
@@ -262,7 +262,7 @@ func serviceWorkload(st *state.State, group, service *intent.Object) *workload {
 	spec := service.ServiceSpec()
 	return &workload{
 		Workload: intent.Workload{Namespace: st.Namespace(service.Path), Selector: st.PodLabels(service), Service: spec.ServiceName},
-		intents:  [][]intent.Path{{service.Path}}, project: group.Path.Project(), account: group.GroupSpec().ServiceAccounts[spec.App], isInMesh: spec.HasSidecar(),
+		intents:  [][]intent.Path{{service.Path}}, group: group.Path, account: group.GroupSpec().ServiceAccounts[spec.App], isInMesh: spec.HasSidecar(),
 		ports: spec.AllPorts(), isHeadless: intent.MergeServiceSpecs(st.IntentsOfService(service)).Headless,
 		isEnforced: spec.Authorization != intent.AuthorizeOpen && spec.Authorization != intent.AuthorizeAudit,
 	}

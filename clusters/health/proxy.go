@@ -12,6 +12,9 @@ func (e *checks) checkProxies(w *workload, f *intent.WorkloadFacts) {
 	for _, p := range f.Proxies {
 		pod := w.Namespace + "/" + p.Pod
 		readLog := fmt.Sprintf("Check that the pod can reach port 15012 of istiod, and read `kubectl -n %s logs %s -c istio-proxy`.", w.Namespace, p.Pod)
+		if all(f.Pods, func(p intent.PodFacts) bool { return p.DataPlane == intent.Ambient }) { // all projects share the ztunnel
+			pod, p.Message, readLog = p.Pod, "see its log.", "Read the log of that ztunnel."
+		}
 		switch p.State {
 		case intent.ProxyPending:
 			e.add(response.LevelProgressing, checkProxySync, w, "", "Proxies of the pods with the label %s have not acknowledged the latest change yet.", describePods(w.Workload))

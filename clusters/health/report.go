@@ -53,6 +53,10 @@ func (f *finding) concerns(p intent.Path) bool {
 	if p == "" || f.intents == nil {
 		return true
 	}
+	// The pods of a client in another project affect that client, but not the service that admits it.
+	if f.isAboutApp() && f.workload.Service == "" && f.workload.group.Project() != p.Project() && p.Kind() != intent.KindClient {
+		return false
+	}
 	return slices.ContainsFunc(f.intents, func(list []intent.Path) bool {
 		return slices.ContainsFunc(list, func(affected intent.Path) bool { return affected.IsWithin(p) || p.IsWithin(affected) })
 	})
@@ -78,7 +82,8 @@ func (r *Report) Condition(p intent.Path) response.Condition {
 func (r *Report) Enforcement(p intent.Path) response.Condition {
 	return r.condition(func(f *finding) bool {
 		isBehind := f.check == checkProxySync || f.check == checkProxyRejection
-		return isBehind && f.workload.Service != "" && f.concerns(p)
+		isRetrying := f.level == response.LevelProgressing && f.workload == nil
+		return isRetrying || isBehind && f.workload.Service != "" && f.concerns(p)
 	})
 }
 
@@ -157,7 +162,8 @@ func (r *Report) Findings(p intent.Path, canSee, canRead func(intent.Path) bool)
 func (f *finding) visibleSubject(cluster intent.Path, canSee func(intent.Path) bool) intent.Path {
 	subjects := []intent.Path{""} // Envoy's error at a shared gateway may quote the routes of any project
 	if f.isAboutApp() {
-		subjects = slices.Concat(f.intents...)
+		subjects = slices.DeleteFunc(slices.Concat(f.intents...), func(p intent.Path) bool { return p.Project() != f.workload.group.Project() })
+		subjects = append(subjects, f.workload.group)
 	} else if f.check != checkProxyRejection {
 		return cluster
 	}

@@ -3,6 +3,7 @@ package health
 import (
 	"hash/crc32"
 	"slices"
+	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
@@ -13,7 +14,8 @@ import (
 func (v *Evaluator) Problems(cluster intent.Path) (hashes []uint32) {
 	r := v.Report(cluster, true)
 	for _, f := range r.findings {
-		if f.level == response.LevelError {
+		isStarting := f.level == response.LevelProgressing && (f.check == checkPods || f.check == checkGateway)
+		if f.level == response.LevelError || isStarting {
 			hashes = append(hashes, r.hash(f))
 		}
 	}
@@ -32,8 +34,8 @@ func (r *Report) RolloutCondition(st *state.State, rollout *intent.RolloutSpec) 
 		if rollout.IsKnownProblem(r.hash(f)) {
 			return false
 		}
-		if f.isAboutApp() && !rollout.HasProject(f.workload.project) {
-			return changesCluster && st.Project(f.workload.project) == nil // a tenant must not be able to fail an admin's rollout
+		if f.isAboutApp() && !rollout.HasProject(f.workload.group.Project()) {
+			return changesCluster && st.Project(f.workload.group.Project()) == nil // a tenant must not be able to fail an admin's rollout
 		}
 		// A proxy rejects a whole route table or listener, whichever intent has broken it.
 		if changesCluster || f.check == checkProxyRejection {
@@ -41,4 +43,9 @@ func (r *Report) RolloutCondition(st *state.State, rollout *intent.RolloutSpec) 
 		}
 		return slices.ContainsFunc(rollout.Ops, func(op intent.Op) bool { return f.concerns(op.Path) })
 	})
+}
+
+// HasRejection reports whether a proxy that rejects its configuration is among the reasons for a condition.
+func HasRejection(c response.Condition) bool {
+	return strings.Contains(c.Reason, checkProxyRejection.name)
 }

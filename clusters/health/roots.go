@@ -38,6 +38,7 @@ func (t trust) accepts(peer trust) bool {
 type trustGroup struct {
 	trust
 	first intent.Path
+	size  int
 }
 
 // groupByTrust groups a list of clusters once for all clusters that share the list.
@@ -46,16 +47,17 @@ func (v *Evaluator) groupByTrust(list []intent.Path) []trustGroup {
 		return groups
 	}
 	var groups []trustGroup
-	isSeen := map[[2]string]bool{}
+	index := map[[2]string]int{}
 	for _, cluster := range list {
 		t, isKnown := trustOf(v.state.Facts(cluster).Facts)
 		if !isKnown || !v.isReporting(cluster) {
 			t = trust{}
 		}
 		key := [2]string{strings.Join(t.roots, ","), strings.Join(t.others, ",")}
-		if !isSeen[key] {
-			isSeen[key], groups = true, append(groups, trustGroup{t, cluster})
+		if _, exists := index[key]; !exists {
+			index[key], groups = len(groups), append(groups, trustGroup{trust: t, first: cluster})
 		}
+		groups[index[key]].size++
 	}
 	v.trusts[keyOf(list)] = groups
 	return groups
@@ -68,24 +70,29 @@ func (e *checks) compareRoots(v *Evaluator) {
 		return
 	}
 	var different, unknown intent.Path // the first peer of each kind
+	isOutlier := false                 // one shop with a wrong root must not degrade the data center of all shops
 	for _, list := range slices.Concat(e.callers.clusters, e.callees.clusters) {
+		agree, disagree := 0, 0
 		for _, g := range v.groupByTrust(list) {
 			switch {
-			case g.first == e.cluster:
 			case len(g.roots) == 0:
 				unknown = cmp.Or(unknown, g.first)
-			case different == "" && !own.allowsMutualTLS(g.trust):
-				different = g.first
+			case own.allowsMutualTLS(g.trust):
+				agree += g.size
+			default:
+				different, disagree = cmp.Or(different, g.first), disagree+g.size
 			}
 		}
+		isOutlier = isOutlier || disagree >= max(agree, 1)
 	}
 
 	if different != "" {
 		f := differentRoots(own, different)
+		f.level = errorIf(isOutlier)
 		f.intents = slices.Concat(e.callers.intents, e.callees.intents)
 		e.findings = append(e.findings, f)
 	}
-	if unknown != "" { // one offline shop must not hide the health of a data center
+	if unknown != "" && unknown != e.cluster { // one offline shop must not hide the health of a data center
 		e.add(response.LevelInfo, checkRootCA, nil, "Run `meshwright doctor` for that cluster.",
 			"The root CA of %s is unknown or was reported long ago, so it was not compared with this cluster's.", unknown.ClusterName()).peer = unknown
 	}

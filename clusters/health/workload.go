@@ -181,7 +181,7 @@ func (e *checks) checkLocalServices() {
 		for _, name := range n.OtherServices {
 			for _, a := range e.apps {
 				if client := a.called[[2]string{n.Name, name}]; client != "" {
-					e.add(response.LevelWarning, checkLocalService, &workload{intents: [][]intent.Path{{client}}}, "Place the app on this cluster, or delete the Service.",
+					e.add(response.LevelWarning, checkLocalService, &workload{intents: [][]intent.Path{{client}}, group: client.Group()}, "Place the app on this cluster, or delete the Service.",
 						"Service %s/%s exists here although its app is not placed here, so no policy protects it, and calls by its Kubernetes name may stay in this cluster.", n.Name, name)
 				}
 			}

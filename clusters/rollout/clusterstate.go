@@ -6,6 +6,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/clusters/health"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -22,8 +23,8 @@ func (c ClusterState) failure(s *waves.Strategy) string {
 	switch isLate := c.For >= waves.Duration(s.Timeout); {
 	case c.State == response.StateRejected:
 		return "rejects the change: " + c.Message
-	case c.State == response.StateDegraded:
-		return "is degraded since the change: " + c.Message
+	case c.State == response.StateDegraded && isLate:
+		return "has been degraded for " + s.Timeout + " since the change: " + c.Message
 	case (c.State == response.StatePending || c.State == response.StateUnverified) && isLate:
 		return "has not confirmed the change within " + s.Timeout + ": " + c.Message
 	case c.isAbsent(s) && isLate && s.Absent.Policy == waves.Late:
@@ -44,6 +45,8 @@ func decisiveCondition(phase waves.Phase, c response.RolloutCluster) response.Co
 		return c.Sync
 	case c.Health.State == response.StateProgressing:
 		c.Health.State = response.StatePending
+	case health.HasRejection(c.Health): // unlike other problems, this can't be the effect of a restart
+		c.Health.State = response.StateRejected
 	}
 	return c.Health
 }

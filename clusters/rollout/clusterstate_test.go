@@ -51,3 +51,15 @@ func TestAwaitProxies(t *testing.T) {
 		}
 	}
 }
+
+// TestDegradedCluster checks that a rollout outlasts a restart at a site, but not a lasting problem.
+func TestDegradedCluster(t *testing.T) {
+	store := fleettest.Fleet(t, 2)
+	rollout := start(t, store, firstWave("c0"), split(t, "v1"))
+	for lasted, want := range map[time.Duration]waves.Action{time.Minute: "", 10 * time.Minute: waves.Abort} {
+		states := map[string]ClusterState{"edge/c0": {State: response.StateDegraded, For: lasted}}
+		if d := Decide(store.State(), specOf(store.State(), rollout), states, fleettest.Epoch); d.Action != want {
+			t.Errorf("after %s the decision is %v, want %q", lasted, d, want)
+		}
+	}
+}

@@ -38,6 +38,9 @@ func Decide(st *state.State, r *intent.RolloutSpec, states map[string]ClusterSta
 	if reason := findFailure(r, states); reason != "" {
 		return Decision{waves.Abort, reason}
 	}
+	if names := degraded(r, states); len(names) > 0 {
+		return wait("it waits for %s to recover: %s", listClusters(st, names), states[names[0]].Message)
+	}
 	if p.Phase == waves.Progressing {
 		return decideStep(st, r, states)
 	}
@@ -73,6 +76,17 @@ func findFailure(r *intent.RolloutSpec, states map[string]ClusterState) string {
 		}
 	}
 	return ""
+}
+
+// degraded returns the clusters of all reached steps that are degraded, and still have time to recover.
+func degraded(r *intent.RolloutSpec, states map[string]ClusterState) (names []string) {
+	for name, c := range states {
+		if c.State == response.StateDegraded && c.failure(&r.Strategy) == "" {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return names
 }
 
 // decideStep decides whether enough clusters of the current step have confirmed the change.

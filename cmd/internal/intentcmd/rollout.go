@@ -27,7 +27,7 @@ start one with --rollout FILE, where the file has a strategy such as
   soak: 10m
   absent: {policy: skip}
 
-The objects are stored when the last wave has confirmed them. If a cluster rejects them or becomes Degraded, all
+The objects are stored when the last wave has confirmed them. If a cluster rejects them or stays Degraded, all
 clusters go back.`
 
 func newRollout(conn *cli.Connection) *cobra.Command {
