@@ -171,7 +171,9 @@ func TestFacts(t *testing.T) {
 
 	link.setBroken(true)
 	want.Kubernetes, want.Errors = nil, []string{"the agent can't read from the API server: the link is broken"}
+	want.IsRetrying = true
 	check("while the watches are broken")
+	want.IsRetrying = false
 	setStatus(shop+"/pods/catalog-2", "Running", "True")
 	link.setBroken(false)
 	want.Kubernetes, want.Errors = k, nil
