@@ -235,13 +235,9 @@ test-kubernetes: build build-istiod install-kubernetes ## Test bundles and Helm 
 	$(GOTEST) -count=1 -run Chart ./cmd/meshwright ./intentapi
 
 .PHONY: test-pods
-test-pods: build build-istiod install-kubernetes install-containerd ## Run the image and the charts as real pods, by the commands of the documentation. This needs root.
-	cd test && go build -o $(BIN)/pause ./pods/pause
-	$(PACK) image -name localhost/pause:1 -o $(BIN)/pause.tar $(BIN)/pause
-	cd test && go build -o $(BIN)/idleproxy ./pods/idleproxy
-	$(PACK) image -name registry.example/istio/proxyv2:1.31.0 -o $(BIN)/idleproxy.tar $(BIN)/idleproxy
-	$(PACK) image -name registry.example/istio/pilot:1.31.0 -workdir / -o $(BIN)/istiod.tar $(BIN)/istiod # it reads ./etc/cacerts
-	cd test && $(GOTEST_VERBOSE) -count=1 -timeout=40m ./pods
+test-pods: build install-mesh install-containerd ## Run a hub and two sites as real pods, under steady calls. This needs root. TESTFLAGS=-run=/Upgrade runs one stage.
+	./test/pods/build.sh $(BIN)/pods
+	cd test && $(GOTEST_VERBOSE) -count=1 -timeout=60m $(TESTFLAGS) ./pods
 
 .PHONY: test-flux
 test-flux: build install-kubernetes ## Have Flux install a bundle from the OCI registry. Its first build takes 6 CPU minutes.

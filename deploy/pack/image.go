@@ -22,7 +22,7 @@ const (
 
 // newImage returns the image of a program, with some documents. Meshwright's working directory is the
 // data directory, so the default of --data-dir is on a volume that is mounted there.
-func newImage(p *program, workDir string, documents ...file) (v1.Image, error) {
+func newImage(p *program, documents ...file) (v1.Image, error) {
 	if p.goos != "linux" || !p.isStatic {
 		return nil, fmt.Errorf("%s is not a static Linux program: build it with GOOS=linux and CGO_ENABLED=0", p.path)
 	}
@@ -35,7 +35,7 @@ func newImage(p *program, workDir string, documents ...file) (v1.Image, error) {
 		OS: "linux", Architecture: p.goarch, RootFS: v1.RootFS{Type: "layers"},
 		Config: v1.Config{
 			User: fmt.Sprintf("%d:%[1]d", userID), Env: []string{"PATH=/usr/local/bin"},
-			WorkingDir: workDir, Entrypoint: []string{"/usr/local/bin/" + p.Name},
+			WorkingDir: dataDir, Entrypoint: []string{"/usr/local/bin/" + p.Name},
 		},
 	})
 	if err != nil {

@@ -14,13 +14,12 @@ import (
 	"os"
 )
 
-const usage = `usage: pack image -name REGISTRY/REPOSITORY:TAG -o FILE [-workdir DIRECTORY] PROGRAM
+const usage = `usage: pack image -name REGISTRY/REPOSITORY:TAG -o FILE PROGRAM
        pack release -name REGISTRY/REPOSITORY:VERSION -o DIRECTORY PROGRAM...`
 
 func main() {
 	name := flag.String("name", "", "The `name` of the image, as REGISTRY/REPOSITORY:TAG.")
 	output := flag.String("o", "", "The `path` to write.")
-	workDir := flag.String("workdir", dataDir, "The working `directory` of the program in an image.")
 	var command string
 	if len(os.Args) > 1 {
 		command = os.Args[1]
@@ -30,7 +29,7 @@ func main() {
 	var err error
 	switch {
 	case command == "image" && *output != "" && flag.NArg() == 1:
-		digest, err = packImage(flag.Arg(0), *name, *workDir, *output)
+		digest, err = packImage(flag.Arg(0), *name, *output)
 	case command == "release" && *output != "" && flag.NArg() > 0:
 		digest, err = packRelease(flag.Args(), *name, *output)
 	default:
@@ -45,7 +44,7 @@ func main() {
 }
 
 // packImage writes the archive of a program's image, and returns the digest of the image.
-func packImage(path, name, workDir, output string) (string, error) {
+func packImage(path, name, output string) (string, error) {
 	ref, err := parseReference(name)
 	if err != nil {
 		return "", err
@@ -54,7 +53,7 @@ func packImage(path, name, workDir, output string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	image, err := newImage(p, workDir)
+	image, err := newImage(p)
 	if err != nil {
 		return "", err
 	}

@@ -78,7 +78,7 @@ func packPlatform(path, version string, changelog []byte) (files []file, image v
 		return nil, nil, err
 	}
 	if p.goos == "linux" {
-		image, err = newImage(p, dataDir, notices)
+		image, err = newImage(p, notices)
 	}
 	return []file{newFile(name+extension, archive), newFile(name+".cdx.json", sbom)}, image, err
 }

@@ -58,6 +58,20 @@ func (g cgroup) inherit(file string) error {
 	return os.WriteFile(filepath.Join(g.node, file), value, 0)
 }
 
+// raiseWeight gives the cgroups the CPU share of eight processes. By default, all nodes and pods together would
+// count as one thread of a compiler that runs beside them, and their probes would time out.
+func (groups cgroups) raiseWeight() (err error) {
+	for _, g := range groups {
+		for name, weight := range map[string]string{"cpu.shares": "8192", "cpu.weight": "800"} {
+			file := filepath.Join(g.node, name)
+			if _, missing := os.Stat(file); missing == nil {
+				err = errors.Join(err, os.WriteFile(file, []byte(weight), 0))
+			}
+		}
+	}
+	return err
+}
+
 // runInside calls f while this process is in the node's cgroups.
 func (groups cgroups) runInside(f func() error) (err error) {
 	enter := func(dir string) error {

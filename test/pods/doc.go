@@ -1,12 +1,12 @@
-// Package pods runs the image and the Helm charts as real pods, with the commands of the
-// documentation. `make test-pods` runs its tests.
+// Package pods tests the whole product as real pods, with the commands of the documentation: a hub, and two
+// sites with agents, istiod, gateways and injected sidecars. `make test-pods` runs all stages, and
+// `make test-pods TESTFLAGS=-run=/Upgrade` runs the setup and one stage.
 //
-// The test process is the machine of a one-node Kubernetes: [Main] starts it again as the
-// first process of new network, mount, PID and cgroup namespaces, and [StartNode] starts
-// containerd, the control plane, a kubelet, kube-proxy and CoreDNS there. The network has no
-// route to the outside, nothing of the host changes, and everything ends with the process.
+// [Main] starts the test process again in new namespaces, where it is the router of a wide-area network. That
+// network has no route to the outside, nothing on the host changes, and everything ends with the process.
+// [StartNode] adds a one-node Kubernetes in nested namespaces, with containerd, the control plane, a kubelet,
+// kube-proxy and CoreDNS. Nodes reach each other only at the addresses from [Node.AssignAddress].
 //
-// The node lacks a load balancer, its sidecars and gateways only pass their probes, and its
-// network plugin does not enforce NetworkPolicies. It
-// has run under cgroup v1 only: the code for cgroup v2 is untried.
+// The proxy is upstream Envoy (see build.sh), and the network plugin does not enforce NetworkPolicies. The
+// tests have run under cgroup v1 only: the code for cgroup v2 is untried.
 package pods

@@ -15,15 +15,20 @@ import (
 	"testing"
 )
 
-// dirVariable names the node's directory. Only the process inside the namespaces has it.
-const dirVariable = "TEST_NODE_DIR"
+// dirVariable names the directory of the run. Only the process inside the namespaces has it.
+const dirVariable = "TEST_PODS_DIR"
+
+const newNamespaces = syscall.CLONE_NEWNET | syscall.CLONE_NEWNS | syscall.CLONE_NEWPID | syscall.CLONE_NEWUTS | syscall.CLONE_NEWIPC | syscall.CLONE_NEWCGROUP
 
 // Main runs the tests in namespaces of their own, and returns the exit code.
 func Main(m *testing.M) int {
 	if dir := os.Getenv(dirVariable); dir != "" {
-		if err := setUpMachine(dir); err != nil {
-			fmt.Println("set up the node's machine:", err)
+		if err := setUpRouter(dir); err != nil {
+			fmt.Println("set up the router:", err)
 			return 1
+		}
+		for _, name := range []string{"http_proxy", "https_proxy", "HTTP_PROXY", "HTTPS_PROXY"} {
+			os.Unsetenv(name) // There is no route to a proxy.
 		}
 		return m.Run()
 	}
@@ -32,7 +37,7 @@ func Main(m *testing.M) int {
 		return 1
 	}
 	if err := runInNamespaces(); err != nil {
-		fmt.Println("the tests in the node's namespaces:", err)
+		fmt.Println("the tests in the new namespaces:", err)
 		return 1
 	}
 	return 0
@@ -44,7 +49,7 @@ func checkPrerequisites() (missing []error) {
 		missing = append(missing, errors.New("a kubelet needs root"))
 	}
 	for _, group := range []struct{ programs, source string }{
-		{"containerd ctr runc iptables ip ss mount openssl", "`make install-containerd`"},
+		{"containerd ctr runc iptables ip ss mount nsenter openssl", "`make install-containerd`"},
 		{"etcd kube-apiserver kube-controller-manager kube-scheduler kubelet kube-proxy kubectl helm coredns", "`make install-kubernetes`"},
 	} {
 		for program := range strings.FieldsSeq(group.programs) {
@@ -84,14 +89,17 @@ func runInNamespaces() (err error) {
 	if err != nil {
 		return err
 	}
+	if err := groups.raiseWeight(); err != nil {
+		return err
+	}
 
-	// A signal ends the node, and then the deferred calls clean up.
+	// A signal ends the tests, and then the deferred calls clean up.
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	cmd := exec.CommandContext(ctx, os.Args[0], os.Args[1:]...)
 	cmd.Env, cmd.Stdout, cmd.Stderr = append(os.Environ(), dirVariable+"="+dir), os.Stdout, os.Stderr
 	cmd.SysProcAttr = &syscall.SysProcAttr{
-		Cloneflags: syscall.CLONE_NEWNET | syscall.CLONE_NEWNS | syscall.CLONE_NEWPID | syscall.CLONE_NEWUTS | syscall.CLONE_NEWIPC | syscall.CLONE_NEWCGROUP,
+		Cloneflags: newNamespaces,
 		Pdeathsig:  syscall.SIGKILL,
 	}
 	proceed, err := cmd.StdinPipe()
@@ -106,60 +114,26 @@ func runInNamespaces() (err error) {
 	return errors.Join(proceed.Close(), cmd.Wait())
 }
 
-// machineScript gives the namespaces a file system and a network. Its working directory is
-// the node's.
-const machineScript = `
+// mountScript detaches new namespaces from the mounts of their parent, and gives them their own /proc and /sys.
+const mountScript = `
 mount --make-rprivate /
 mount -n -t proc proc /proc
-hostname node
-
-# Kubernetes and containerd write to fixed paths.
 mount -n -t tmpfs tmpfs /run
-mkdir -p lib log etc/upper etc/work sysctl
-mount --bind lib /var/lib
-mount --bind log /var/log
-mount -t overlay overlay -o lowerdir=/etc,upperdir=etc/upper,workdir=etc/work /etc
-rm -f /etc/resolv.conf
-echo "nameserver $NODE_IP" >/etc/resolv.conf
-printf '127.0.0.1 localhost\n%s node\n' $NODE_IP >/etc/hosts
-
 umount --recursive --lazy /sys
 mount -t sysfs -o ro sysfs /sys
-` + cgroupScript + `
-# Only the network's sysctls belong to the namespaces. The kubelet insists on values for six
-# others, and reads these from plain files.
-mount --bind /proc/sys /proc/sys
-mount --bind /proc/sys/net /proc/sys/net
-mount -o remount,bind,ro /proc/sys
-mount --bind -o ro /proc/sys/net/netfilter /proc/sys/net/netfilter
-for setting in vm.overcommit_memory=1 vm.panic_on_oom=0 kernel.panic=10 kernel.panic_on_oops=1 \
-    kernel.keys.root_maxkeys=1000000 kernel.keys.root_maxbytes=25000000; do
-  name=${setting%=*}
-  echo ${setting#*=} >sysctl/$name
-  mount --bind sysctl/$name /proc/sys/${name//.//}
-done
-mount --make-rshared /
+` + cgroupScript
 
-# A bridge takes the lowest address of its ports unless it has one, and pods would lose it.
-ip link set lo up
-ip link add cni0 address 02:00:00:00:00:01 up type bridge
-ip address add $NODE_IP/24 dev cni0
-ip route add $SERVICE_RANGE dev cni0
-echo 1 >/proc/sys/net/ipv4/ip_forward
-echo 1 >/proc/sys/net/bridge/bridge-nf-call-iptables
-`
-
-// setUpMachine prepares the namespaces, of which this process is the first.
-func setUpMachine(dir string) error {
+// setUpRouter prepares the namespaces, of which this process is the first.
+func setUpRouter(dir string) error {
 	if os.Getpid() != 1 {
-		return fmt.Errorf("%s is set outside the node's namespaces", dirVariable)
+		return fmt.Errorf("%s is set outside the new namespaces", dirVariable)
 	}
-	// The parent closes standard input when it has left the node's cgroups.
+	// The parent closes standard input when it has left the new cgroups.
 	if _, err := io.Copy(io.Discard, os.Stdin); err != nil {
 		return err
 	}
-	cmd := exec.Command("bash", "-euc", machineScript)
-	cmd.Dir, cmd.Env = dir, append(os.Environ(), "NODE_IP="+nodeIP, "SERVICE_RANGE="+serviceRange)
+	cmd := exec.Command("bash", "-euc", routerScript)
+	cmd.Dir = dir
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return fmt.Errorf("%w\n%s", err, out)
 	}

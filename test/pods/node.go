@@ -3,7 +3,9 @@ package pods
 import (
 	"crypto/rand"
 	"embed"
+	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -35,28 +37,28 @@ var configFiles embed.FS
 
 // Node is a one-node Kubernetes.
 type Node struct {
-	dir string
+	Name string
+
+	dir     string
+	address string    // in the wide-area network
+	pid     int       // of the node's first process, which is a shell
+	console io.Writer // the input of that shell
 }
 
-// StartNode starts the node, and waits until it can run pods. A process has one node, which
-// ends with it. The process's kubectl and helm then act as the administrator.
-//
-// pauseImage is the archive of the image localhost/pause:1. aliases are host names with the
-// names of the Services that they lead to, as a user's DNS and load balancer would have it.
-func StartNode(t *testing.T, pauseImage string, aliases map[string]string) *Node {
+// StartNode starts a node with the image archives in a directory, and waits until it can run pods.
+// The node ends with the process.
+func StartNode(t *testing.T, name, images string) *Node {
 	t.Helper()
-	n := &Node{dir: os.Getenv(dirVariable)}
-	if n.dir == "" {
-		t.Fatal("the tests are not in the node's namespaces: TestMain must call Main")
+	if os.Getenv(dirVariable) == "" {
+		t.Fatal("the tests are not in their own namespaces: TestMain must call Main")
 	}
-	n.writeConfig(t, aliases)
-	t.Setenv("KUBECONFIG", n.file("kubeconfig.yaml"))
-	for _, name := range []string{"KUBECACHEDIR", "HELM_CACHE_HOME", "HELM_CONFIG_HOME", "HELM_DATA_HOME"} {
-		t.Setenv(name, n.file(name))
+	n := &Node{Name: name, dir: filepath.Join(os.Getenv(dirVariable), name)}
+	if err := os.Mkdir(n.dir, 0o755); err != nil {
+		t.Fatal(err)
 	}
-	for _, name := range []string{"http_proxy", "https_proxy", "HTTP_PROXY", "HTTPS_PROXY"} {
-		t.Setenv(name, "") // There is no route to a proxy.
-	}
+	n.writeConfig(t)
+	n.boot(t)
+	n.connect(t)
 	t.Cleanup(func() {
 		if t.Failed() {
 			n.logState(t)
@@ -70,7 +72,7 @@ func StartNode(t *testing.T, pauseImage string, aliases map[string]string) *Node
 		--service-cluster-ip-range `+serviceRange+` --token-auth-file tokens.csv --authorization-mode RBAC
 		--service-account-key-file service-accounts.key --service-account-signing-key-file service-accounts.key
 		--service-account-issuer https://kubernetes.default.svc.cluster.local --kubelet-preferred-address-types InternalIP`)
-	n.Await(t, "ctr --namespace k8s.io images import "+pauseImage)
+	n.Await(t, "for image in "+images+"/*.tar; do ctr --namespace k8s.io images import $image; done")
 	n.Await(t, "kubectl get --raw /readyz")
 
 	n.start(t, `kube-controller-manager --kubeconfig kubeconfig.yaml --leader-elect=false --secure-port 0 --flex-volume-plugin-dir plugins
@@ -86,10 +88,92 @@ func StartNode(t *testing.T, pauseImage string, aliases map[string]string) *Node
 	return n
 }
 
+// machineScript gives a node's namespaces a file system and a network. Its working directory is
+// the node's.
+const machineScript = mountScript + `
+hostname node
+
+# Kubernetes and containerd write to fixed paths.
+mkdir -p lib log etc/upper etc/work sysctl
+mount --bind lib /var/lib
+mount --bind log /var/log
+mount -t overlay overlay -o lowerdir=/etc,upperdir=etc/upper,workdir=etc/work /etc
+rm -f /etc/resolv.conf
+echo "nameserver $NODE_IP" >/etc/resolv.conf
+printf '127.0.0.1 localhost\n%s node\n' $NODE_IP >/etc/hosts
+
+# Only the network's sysctls belong to the namespaces. The kubelet insists on values for six
+# others, and reads these from plain files.
+mount --bind /proc/sys /proc/sys
+mount --bind /proc/sys/net /proc/sys/net
+mount -o remount,bind,ro /proc/sys
+mount --bind -o ro /proc/sys/net/netfilter /proc/sys/net/netfilter
+for setting in vm.overcommit_memory=1 vm.panic_on_oom=0 kernel.panic=10 kernel.panic_on_oops=1 \
+    kernel.keys.root_maxkeys=1000000 kernel.keys.root_maxbytes=25000000; do
+  name=${setting%=*}
+  echo ${setting#*=} >sysctl/$name
+  mount --bind sysctl/$name /proc/sys/${name//.//}
+done
+mount --make-rshared /
+
+# A bridge takes the lowest address of its ports unless it has one, and pods would lose it.
+ip link set lo up
+ip link add cni0 address 02:00:00:00:00:01 up type bridge
+ip address add $NODE_IP/24 dev cni0
+ip route add $SERVICE_RANGE dev cni0
+echo 1 >/proc/sys/net/ipv4/ip_forward
+echo 1 >/proc/sys/net/bridge/bridge-nf-call-iptables
+`
+
+// boot starts the node's first process in new namespaces and cgroups. [Main] removes the cgroups together with its own.
+func (n *Node) boot(t *testing.T) {
+	t.Helper()
+	groups, err := createCgroups(n.Name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	cmd := exec.Command("bash", "-eu")
+	cmd.Dir, cmd.Env = n.dir, append(os.Environ(), "NODE_IP="+nodeIP, "SERVICE_RANGE="+serviceRange)
+	cmd.SysProcAttr = &syscall.SysProcAttr{Cloneflags: newNamespaces}
+	stdin, inErr := cmd.StdinPipe()
+	stdout, outErr := cmd.StdoutPipe()
+	cmd.Stderr = cmd.Stdout
+	if err := errors.Join(inErr, outErr, groups.runInside(cmd.Start)); err != nil {
+		t.Fatal(err)
+	}
+	n.pid, n.console = cmd.Process.Pid, stdin
+
+	n.send(t, machineScript+"echo booted; exec >log/console.log 2>&1")
+	if out, err := io.ReadAll(stdout); err != nil || !strings.HasSuffix(string(out), "booted\n") {
+		t.Fatalf("boot %s: %v\n%s", n.Name, err, out)
+	}
+}
+
+// send passes a script to the node's first process.
+func (n *Node) send(t *testing.T, script string) {
+	t.Helper()
+	if _, err := fmt.Fprintln(n.console, script); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// Prefix returns a command that runs its arguments in a directory on the node. There, kubectl and helm
+// act as the administrator.
+func (n *Node) Prefix(dir string) []string {
+	args := []string{
+		"nsenter", "--target", strconv.Itoa(n.pid), "--net", "--mount", "--pid", "--uts", "--ipc",
+		"env", "--chdir", dir, "KUBECONFIG=" + n.file("kubeconfig.yaml"),
+	}
+	for _, name := range []string{"KUBECACHEDIR", "HELM_CACHE_HOME", "HELM_CONFIG_HOME", "HELM_DATA_HOME"} {
+		args = append(args, name+"="+n.file(name))
+	}
+	return args
+}
+
 func (n *Node) file(name string) string { return filepath.Join(n.dir, name) }
 
 // writeConfig writes the files of the folder config into the node's directory.
-func (n *Node) writeConfig(t *testing.T, aliases map[string]string) {
+func (n *Node) writeConfig(t *testing.T) {
 	t.Helper()
 	var openFiles syscall.Rlimit
 	if err := syscall.Getrlimit(syscall.RLIMIT_NOFILE, &openFiles); err != nil {
@@ -97,7 +181,7 @@ func (n *Node) writeConfig(t *testing.T, aliases map[string]string) {
 	}
 	values := map[string]any{
 		"Dir": n.dir, "NodeIP": nodeIP, "PodRange": podRange, "Token": rand.Text(),
-		"NetworkPlugins": findNetworkPlugins(), "OpenFiles": openFiles.Max, "Aliases": aliases,
+		"NetworkPlugins": findNetworkPlugins(), "OpenFiles": openFiles.Max, "Hosts": n.file("../hosts"),
 	}
 	for _, file := range template.Must(template.ParseFS(configFiles, "config/*")).Templates() {
 		var text strings.Builder
@@ -114,16 +198,7 @@ func (n *Node) writeConfig(t *testing.T, aliases map[string]string) {
 func (n *Node) start(t *testing.T, command string) {
 	t.Helper()
 	args := strings.Fields(command)
-	log, err := os.Create(n.file("log/" + args[0] + ".log"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer log.Close()
-	cmd := exec.Command(args[0], args[1:]...)
-	cmd.Dir, cmd.Stdout, cmd.Stderr = n.dir, log, log
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
+	n.send(t, strings.Join(args, " ")+" </dev/null >log/"+args[0]+".log 2>&1 &")
 }
 
 // AddVolumes creates empty volumes of a storage class. They are of the type local, because
@@ -149,15 +224,20 @@ spec:
   nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions: [{ key: kubernetes.io/hostname, operator: Exists }] }] } }
 `, name, class, n.file("volumes/"+name))
 	}
-	n.Run(t, "kubectl create -f - <<EOF\n"+manifests.String()+"EOF")
+	n.Apply(t, manifests.String())
+}
+
+// Apply creates or updates Kubernetes objects.
+func (n *Node) Apply(t *testing.T, manifests string) {
+	t.Helper()
+	n.Run(t, "kubectl apply -f - <<'EOF'\n"+manifests+"\nEOF")
 }
 
 // Try runs a command with bash in the node's directory, and returns its output without the
 // space around it. The error has the output, too.
 func (n *Node) Try(command string) (string, error) {
-	cmd := exec.Command("bash", "-o", "pipefail", "-ec", command)
-	cmd.Dir = n.dir
-	out, err := cmd.CombinedOutput()
+	args := append(n.Prefix(n.dir), "bash", "-o", "pipefail", "-ec", command)
+	out, err := exec.Command(args[0], args[1:]...).CombinedOutput()
 	if err != nil {
 		err = fmt.Errorf("%s: %w\n%s", command, err, out)
 	}
@@ -190,5 +270,5 @@ func (n *Node) logState(t *testing.T) {
 		kubectl events --all-namespaces --types=Warning | tail -n 20
 		tail -n 5 log/*.log | cut -c-300
 		tail -n 15 log/pods/*/*/*.log | cut -c-500`)
-	t.Logf("the state of the node:\n%s", out)
+	t.Logf("the state of %s:\n%s", n.Name, out)
 }

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"os/exec"
 	"strings"
 	"syscall"
 	"testing"
@@ -15,6 +14,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/test/mesh"
+	"github.com/meshwright/meshwright/test/why"
 )
 
 // A question is a real call, and the same call as `meshwright why` is asked about it.
@@ -47,33 +47,21 @@ type failure struct {
 	remedy func() // nil: apply the answer's document
 }
 
-// whyExitCodes has the exit code of `meshwright why` for each verdict.
-var whyExitCodes = map[response.Verdict]int{response.VerdictAllowed: 0, response.VerdictRefused: 80, response.VerdictUnknown: 81}
-
-// ask runs `meshwright why`. It fails the test if the exit code is not that of the verdict.
-func (q question) ask(t *testing.T, m *mesh.Mesh) (e response.Explanation) {
-	t.Helper()
-	out, err := m.Hub.TryRun(t, "", "why", q.from.App, q.service, q.method, q.urlPath, "--on", q.from.Cluster.Name, "-o", "json")
-	code := 0
-	if exit := new(exec.ExitError); errors.As(err, &exit) {
-		code = exit.ExitCode()
-	}
-	if json.Unmarshal([]byte(out), &e) != nil || code != whyExitCodes[e.Verdict] {
-		t.Fatalf("the command printed %q: %v", out, err)
-	}
-	return e
-}
-
 // await waits until the real call and `meshwright why` have an outcome together, and returns the answer.
 func (q question) await(t *testing.T, m *mesh.Mesh, want outcome) (e response.Explanation) {
 	t.Helper()
 	url := mesh.Expand(t, "http://"+q.service+".${NS}.mesh.internal"+q.urlPath)
+	call := why.Call{Cluster: q.from.Cluster.Name, Client: q.from.App, Service: q.service, Method: q.method, Path: q.urlPath}
+	cli := func(args ...string) (string, error) { return m.Hub.TryRun(t, "", args...) }
 	mesh.Await(t, fmt.Sprintf("%s %s from %s to be %v", q.method, url, q.from.Name, want), func() error {
 		r := q.from.Call(q.method, url)
 		if r.Status != want.status {
 			return fmt.Errorf("the call gets %v", r)
 		}
-		e = q.ask(t, m)
+		var err error
+		if e, err = why.Check(cli, call, r.Status); err != nil {
+			return err
+		}
 		if got := (outcome{r.Status, e.Verdict, e.Cause, firstObstacle(&e)}); got != want {
 			return fmt.Errorf("it is %v: %+v", got, e)
 		}

@@ -1,0 +1,92 @@
+package pods
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/meshwright/meshwright/test/why"
+)
+
+// istiodConfig prints the configuration that the istiod pod uses.
+const istiodConfig = "kubectl -n istio-system exec deployment/istiod -- istiod request GET /debug/configz"
+
+// join makes both empty clusters members by the scripts that `cluster add` prints. shop-1 is registered
+// with flags, as in the documentation, and shop-2 by its record.
+func (f *fleet) join(t *testing.T) {
+	f.hub.follow(t, "ca.sh add shop-1")
+	f.hub.follow(t, "cluster add edge/shop-1")
+	f.shop1.follow(t, "sh join.sh")
+	f.shop1.AssignAddress(t, "istio-system", "eastwestgateway", "192.0.2.10")
+	f.hub.follow(t, "apply -f deploy/example/fleet.yaml\n$ meshwright status")
+
+	f.apply(t, f.intents)
+	f.hub.shell.Exec(t, "sh deploy/istiod/ca.sh add shop-2 shop-2.example && meshwright cluster add edge/shop-2 >join.sh")
+	f.shop2.shell.Replace("CACERTS=shop-1 ", "CACERTS=shop-2 ")
+	f.shop2.follow(t, "sh join.sh")
+	f.shop2.AssignAddress(t, "istio-system", "eastwestgateway", "198.51.100.10")
+
+	for _, s := range f.sites() {
+		s.Run(t, "! kubectl -n istio-system get secret istio-ca-secret") // istiod uses the fleet's CA, and has made none
+	}
+}
+
+// allowPath checks that a change of the intents reaches the proxies of both sites.
+func (f *fleet) allowPath(t *testing.T, path string) {
+	t.Helper()
+	const client = "name: frontend, allow: ["
+	f.apply(t, strings.ReplaceAll(f.intents, client, client+"GET "+path+", "))
+	for _, call := range []why.Call{frontendReadsCatalog, frontendReadsStock} {
+		call.Path = path
+		f.awaitCall(t, call, http.StatusOK)
+	}
+}
+
+// scaleIstiod checks that the agent reaches each replica of istiod with the chart's defaults.
+func (f *fleet) scaleIstiod(t *testing.T) {
+	f.forbidAlarms(t)
+	f.shop2.Run(t, "kubectl -n istio-system scale deployment/istiod --replicas=2")
+	f.allowPath(t, "/scaled")
+	f.hub.await(t, "meshwright status edge/shop-2", `(?s) InSync .*\nISTIOD .*(\d:15014 .*){2}`)
+	f.shop2.Run(t, "kubectl -n istio-system scale deployment/istiod --replicas=1")
+	f.shop2.awaitRollouts(t, "istio-system")
+}
+
+// checkInstallation checks the objects that the agent has applied to the API server.
+func (f *fleet) checkInstallation(t *testing.T) {
+	s := f.shop1
+	s.await(t, "meshwright status edge/shop-1", `REPORTED +FAILED\s+InSync`)
+	s.follow(t, "applyset")
+	s.await(t, "! meshwright install edge/shop-1 --once", "the agent of edge/shop-1 applies the objects")
+	s.shell.Exec(t, "kubectl label namespace shop meshwright.io/applied-by-")
+	s.await(t, "meshwright status edge/shop-1", `REPAIRED.*\nNamespace +\S* +shop `)
+}
+
+func (f *fleet) handOver(t *testing.T) {
+	s := f.shop1
+	s.shell.Save(t, "mesh.yaml", `
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata: { name: reviews, namespace: books }
+spec: { hosts: [reviews], http: [{ route: [{ destination: { host: reviews } }] }] }`)
+	s.shell.Exec(t, "kubectl create namespace books && kubectl create -f mesh.yaml && meshwright import edge/shop-1")
+	s.shell.Exec(t, "meshwright wait projects/imported/composite-apps/edge/v1/deployment-intent-groups/shop-1 --timeout 3m")
+	s.followForwarded(t, "import hand-over", 15014)
+	s.await(t, "kubectl -n books get virtualservices", "No resources found")
+	s.await(t, istiodConfig, `reviews\.books`)
+}
+
+// joinWithSharedToken removes the agent of shop-2, and joins as another site that an admin approves.
+func (f *fleet) joinWithSharedToken(t *testing.T) {
+	s := f.shop2
+	f.calls.suspend(callsOfShop2...)
+	s.shell.Exec(t, "helm uninstall agent --namespace istio-system --wait && kubectl -n istio-system delete persistentvolumeclaim --all")
+	f.hub.follow(t, "shared-tokens create")
+	s.shell.Start(t, s.block(t, "sh shops.sh").Commands[0])
+	commands := s.block(t, "cluster approve").Commands
+	f.hub.shell.Retry(t, commands[0])
+	f.hub.shell.Run(t, commands[1])
+	s.shell.Exec(t, "wait $!")
+	f.hub.await(t, "meshwright status edge/shop-17", `edge/shop-17 +Connected`)
+	s.await(t, "kubectl -n istio-system get configmap istio -o jsonpath='{.data.mesh}'", `trustDomain: shop-17\.shops\.example`)
+}

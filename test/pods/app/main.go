@@ -1,0 +1,68 @@
+// Command app is the program in the pods of the tests.
+//
+//	app               waits; the tests can't pull Kubernetes' pause image
+//	app serve SOCKET  answers all requests at port 8080, and is an HTTP proxy at a Unix socket
+//	app get URL       makes one call, and fails unless the status is 200
+//
+// The proxy lets a test make calls that start in the pod, with the pod's DNS and sidecar.
+package main
+
+import (
+	"context"
+	"log"
+	"net"
+	"net/http"
+	"net/http/httputil"
+	"os"
+	"os/signal"
+	"syscall"
+)
+
+func main() {
+	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
+	defer stop()
+
+	switch {
+	case len(os.Args) < 3:
+		<-ctx.Done()
+	case os.Args[1] == "serve":
+		serve(ctx, os.Args[2])
+	default:
+		get(os.Args[2])
+	}
+}
+
+func serve(ctx context.Context, socket string) {
+	// During a rolling restart, the new pod takes over the socket atomically.
+	temporary := socket + "." + os.Getenv("HOSTNAME")
+	listener, err := net.Listen("unix", temporary)
+	if err != nil {
+		log.Fatal(err)
+	}
+	if err := os.Rename(temporary, socket); err != nil {
+		log.Fatal(err)
+	}
+
+	proxy := &httputil.ReverseProxy{
+		Rewrite:   func(r *httputil.ProxyRequest) { r.Out.URL.Scheme, r.Out.URL.Host = "http", r.In.Host },
+		Transport: &http.Transport{DisableKeepAlives: true},
+		ErrorHandler: func(w http.ResponseWriter, _ *http.Request, err error) {
+			http.Error(w, err.Error(), http.StatusBadGateway)
+		},
+	}
+	answer := http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})
+	go func() { log.Fatal(http.Serve(listener, proxy)) }()
+	go func() { log.Fatal(http.ListenAndServe(":8080", answer)) }()
+	<-ctx.Done()
+}
+
+func get(url string) {
+	response, err := http.Get(url)
+	if err != nil {
+		log.Fatal(err)
+	}
+	response.Body.Close()
+	if response.StatusCode != http.StatusOK {
+		log.Fatal(response.Status)
+	}
+}

@@ -1,0 +1,54 @@
+#!/usr/bin/env bash
+# Builds what the tests can't download: the images of the app, istiod and Istio's proxy, and Istio's charts.
+#
+#   build.sh DIRECTORY
+#
+# It takes istiod, pilot-agent, envoy and iptables from the PATH.
+set -euo pipefail
+umask 022
+out=$(realpath -m "$1")
+cd "$(dirname "$0")"
+istio=$(go list -m -f '{{.Dir}}' istio.io/istio)
+scratch=$(mktemp -d)
+trap 'rm -rf "$scratch"' EXIT
+root=$scratch/root
+rm -rf "$out"/{images,istio}
+mkdir -p "$out"/{images,istio/manifests}
+
+# add_program copies a program and its shared libraries into the next image.
+add_program() {
+  local path library
+  path=$(command -v "$1")
+  install -D "$path" "$root/usr/local/bin/$1"
+  for library in $(ldd "$path" 2>/dev/null | grep -o '/[^ ]*'); do install -D "$library" "$root$library"; done
+}
+
+# write_image NAME ENTRYPOINT USER writes an archive in the format of `docker save`. It is not compressed, to save time.
+write_image() {
+  tar -C "$root" -cf "$scratch/layer.tar" .
+  cat >"$scratch/config.json" <<JSON
+{"os": "linux", "architecture": "$(go env GOARCH)",
+ "config": {"Entrypoint": ["/usr/local/bin/$2"], "User": "$3", "Env": ["PATH=/usr/local/bin"], "WorkingDir": "/"},
+ "rootfs": {"type": "layers", "diff_ids": ["sha256:$(openssl sha256 -r "$scratch/layer.tar" | cut -c-64)"]}}
+JSON
+  echo '[{"RepoTags": ["'"$1"'"], "Config": "config.json", "Layers": ["layer.tar"]}]' >"$scratch/manifest.json"
+  tar -C "$scratch" -cf "$out/images/$2.tar" manifest.json config.json layer.tar
+  rm -r "$root"
+}
+
+go build -ldflags='-s -w' -o "$root/usr/local/bin/app" ./app
+write_image localhost/app:1 app 0:0
+
+add_program istiod
+write_image registry.example/istio/pilot:1.31.0 istiod 1337:1337
+
+for program in pilot-agent envoy xtables-nft-multi; do add_program $program; done
+for name in ip{,6}tables{,-nft}{,-save,-restore}; do ln -s xtables-nft-multi "$root/usr/local/bin/$name"; done
+cp --recursive --parents /usr/lib/*/xtables "$root"
+install -D -m 644 "$istio/tools/packaging/common/envoy_bootstrap.json" "$root/var/lib/istio/envoy/envoy_bootstrap_tmpl.json"
+install -d "$root"/{etc,run}
+install -d -m 1777 "$root/tmp"
+write_image registry.example/istio/proxyv2:1.31.0 pilot-agent 0:0
+
+cp --recursive --no-preserve=mode "$istio/manifests/charts" "$out/istio/manifests"
+cat testdata/istiod-values.yaml >>"$out/istio/manifests/charts/istio-control/istio-discovery/values.yaml"

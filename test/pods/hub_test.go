@@ -1,0 +1,186 @@
+package pods
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+	"strings"
+	"syscall"
+	"testing"
+)
+
+// These are the addresses of the hub's load balancers.
+const (
+	restAddress = "203.0.113.1"
+	xdsAddress  = "203.0.113.2"
+)
+
+// A hub is an installation of the chart meshwright at a site. The site's terminal has the admin's credentials.
+type hub struct {
+	*site
+	writer *writer
+}
+
+func installHub(t *testing.T, s *site) *hub {
+	h := &hub{site: s}
+	h.follow(t, "create secret tls server")
+	h.shell.Save(t, "values.yaml", h.block(t, "# values.yaml").Content())
+	h.follow(t, "helm install meshwright ")
+	h.assignAddresses(t)
+	h.follow(t, "export MESHWRIGHT_SERVER")
+	h.awaitMembers(t, 3)
+	h.writer = newWriter(t, h.shell.Dir)
+
+	// A load balancer sends callers to the Service's node port.
+	port := h.Run(t, "kubectl -n meshwright get service meshwright -o jsonpath='{.spec.ports[0].nodePort}'")
+	h.shell.Exec(t, "openssl s_client -verify_return_error -CAfile ca.crt -verify_hostname meshwright.example -connect "+nodeIP+":"+port)
+	// The root file system is read-only, also for these.
+	h.shell.Exec(t, "meshwright backup -o first.backup && meshwright restore --dry-run first.backup")
+	return h
+}
+
+func (h *hub) assignAddresses(t *testing.T) {
+	h.AssignAddress(t, "meshwright", "meshwright", restAddress)
+	h.AssignAddress(t, "meshwright", "meshwright-xds", xdsAddress)
+}
+
+// awaitMembers waits until the store has a number of voters and their pods are ready. It
+// returns the pod of the leader.
+func (h *hub) awaitMembers(t *testing.T, count int) (leader string) {
+	t.Helper()
+	table := h.await(t, "meshwright members", fmt.Sprintf(`^ADDRESS.*\n(\S+ +voter +(leader|ready) .*\n){%d}$`, count))
+	h.await(t, "kubectl -n meshwright get pods --no-headers", fmt.Sprintf(`^(meshwright-\d +1/1 +Running .*\n){%d}$`, count))
+	found := regexp.MustCompile(`(?m)^(meshwright-\d)\S+ +voter +leader`).FindStringSubmatch(table)
+	if found == nil {
+		t.Fatalf("no member leads:\n%s", table)
+	}
+	return found[1]
+}
+
+func (h *hub) deleteLeader(t *testing.T) {
+	leader := h.awaitMembers(t, 3)
+	h.writer.during(t, func() {
+		h.Run(t, "kubectl -n meshwright delete pod "+leader)
+		h.awaitMembers(t, 3)
+	})
+}
+
+// upgrade replaces all pods. The new ones have the image by its digest, and accept the
+// tokens of the cluster's service accounts.
+func (h *hub) upgrade(t *testing.T) {
+	const helmUpgrade = "helm upgrade meshwright deploy/helm/meshwright --namespace meshwright --reset-then-reuse-values "
+	if out, code := h.shell.Try(t, helmUpgrade+"--set settings.rate-limt=500"); code == 0 || !strings.Contains(out, "rate-limt") {
+		t.Fatalf("an upgrade with a misspelled setting ends with %d:\n%s", code, out)
+	}
+	digest := regexp.MustCompile(`meshwright@(\S+)`).FindStringSubmatch(h.Run(t, "ctr --namespace k8s.io images list --quiet"))[1]
+	const issuer = "https://kubernetes.default.svc.cluster.local"
+	h.shell.Exec(t, "kubectl get --raw /openid/v1/jwks >jwks && kubectl -n meshwright create configmap issuer --from-file=jwks")
+	h.shell.Save(t, "upgrade.yaml", `
+image: { tag: unknown, digest: "`+digest+`" }
+settings: { oidc-issuer: "`+issuer+`", oidc-audience: meshwright, oidc-jwks: /etc/issuer/jwks }
+volumes: [{ name: issuer, configMap: { name: issuer } }]
+volumeMounts: [{ name: issuer, mountPath: /etc/issuer }]`)
+	h.writer.during(t, func() {
+		h.shell.Exec(t, helmUpgrade+"--values upgrade.yaml")
+		h.follow(t, "settings.rate-limit")
+		h.awaitMembers(t, 3)
+	})
+	h.shell.Exec(t, `echo '{ anchor: /v2/role-bindings/registry, spec: { role: installer, cluster: edge/shop-1,
+		subjects: [{ user: "`+issuer+`#system:serviceaccount:default:default" }] } }' | meshwright apply -f -`)
+	h.shell.Exec(t, "kubectl create token default --audience meshwright >token; export SSL_CERT_FILE=$PWD/ca.crt")
+	h.follow(t, "helm registry login")
+	h.shell.Exec(t, "helm pull oci://meshwright.example:9018/bundles/edge/shop-1 && unset SSL_CERT_FILE")
+}
+
+// cutOffMember drops the packets between a follower and the other members.
+func (h *hub) cutOffMember(t *testing.T) {
+	pod, healthy := "meshwright-1", "meshwright-2"
+	if h.awaitMembers(t, 3) == pod {
+		pod, healthy = healthy, pod
+	}
+	address := h.Run(t, "kubectl -n meshwright get pod "+pod+" -o jsonpath='{.status.podIP}'")
+	firewall := "iptables %[1]s FORWARD -s %[2]s -p tcp --dport 9019 -j DROP; iptables %[1]s FORWARD -d %[2]s -p tcp --dport 9019 -j DROP"
+	h.Run(t, fmt.Sprintf(firewall, "--insert", address))
+
+	// The rules of kube-proxy have a comment for each endpoint that gets connections.
+	h.Await(t, "rules=$(iptables-save -t nat); [[ $rules != *'meshwright/meshwright:rest -> "+address+":'* ]]")
+	h.Run(t, "rules=$(iptables-save -t nat); [[ $rules = *'meshwright/meshwright-xds:xds-tls -> "+address+":'* ]]")
+	for range 30 {
+		err := h.writer.write()
+		// The kernel may still send a connection to a pod that the upgrade has replaced. The member that
+		// is cut off has a route, so this hides no write that goes to it.
+		for retries := 0; errors.Is(err, syscall.EHOSTUNREACH) && retries < 3; retries++ {
+			err = h.writer.write()
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	h.await(t, fmt.Sprintf(`! echo '{"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": %q}}' |
+		kubectl create --raw '/api/v1/namespaces/meshwright/pods/%[1]s/eviction?dryRun=All' -f -`, healthy), "disruption budget")
+
+	h.Run(t, fmt.Sprintf(firewall, "--delete", address))
+	h.awaitMembers(t, 3)
+	h.writer.check(t)
+}
+
+func (h *hub) loseVolume(t *testing.T) {
+	h.writer.during(t, func() {
+		h.follow(t, "delete pod meshwright-0")
+		h.awaitMembers(t, 3)
+	})
+}
+
+// controlPlane selects the agent and istiod.
+const controlPlane = "--selector 'app.kubernetes.io/instance in (agent, istiod)'"
+
+// loseMajority recovers from one volume. While no hub runs, the agent and istiod restart together.
+func (f *fleet) loseMajority(t *testing.T) {
+	h := f.hub
+	h.await(t, "meshwright members", `(?m)^meshwright-0\S+ +voter +\w+ +\d+ +0 `)
+	h.Run(t, `kubectl -n meshwright delete persistentvolumeclaim data-meshwright-{1,2} --wait=false
+		kubectl -n meshwright delete pod meshwright-{1,2}`)
+	h.await(t, "kubectl -n meshwright get pods --no-headers", `^(meshwright-\d +0/1 +Running .*\n){3}$`)
+	h.follow(t, "recovery.pod=meshwright-0")
+
+	h.Run(t, "kubectl -n istio-system delete pods "+controlPlane)
+	h.Await(t, "kubectl -n istio-system wait pods "+controlPlane+" --for=condition=Ready && test $(kubectl -n istio-system get pods "+controlPlane+" -o name | wc -l) = 2")
+	h.await(t, istiodConfig, `"/items"`)
+
+	h.follow(t, "recovery.confirm=true")
+	h.awaitMembers(t, 3)
+	h.writer.check(t)
+	f.allowPath(t, "/recovered")
+}
+
+func (h *hub) shrink(t *testing.T) {
+	h.followForwarded(t, "--set replicas=1", 9018)
+	h.awaitMembers(t, 1)
+	h.writer.check(t)
+}
+
+// scaleEarly installs one node whose volume is late, and scales to three behind Helm's back.
+// The two other pods must not start stores of their own, and join after an upgrade.
+func (h *hub) scaleEarly(t *testing.T) {
+	h.shell.Exec(t, "helm uninstall meshwright --namespace meshwright && kubectl -n meshwright delete persistentvolumeclaim --all")
+	h.Run(t, `kubectl -n meshwright create -f - <<EOF
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: { name: data-meshwright-0 }
+spec: { storageClassName: late, accessModes: [ReadWriteOnce], resources: { requests: { storage: 10Gi } } }
+EOF`)
+	h.shell.Exec(t, `helm install meshwright deploy/helm/meshwright --namespace meshwright --values values.yaml \
+		--set image.repository=registry.example/meshwright,image.tag=1,replicas=1`)
+	h.assignAddresses(t)
+	h.Run(t, "kubectl -n meshwright scale statefulset meshwright --replicas=3")
+	for _, pod := range []string{"meshwright-1", "meshwright-2"} {
+		h.await(t, "kubectl -n meshwright logs "+pod, "--join: must have this node's address")
+	}
+	h.AddVolumes(t, "late", 1)
+	h.await(t, "meshwright members", `^ADDRESS.*\nmeshwright-0\S+ +voter +leader .*\n$`)
+	h.writer = newWriter(t, h.shell.Dir)
+	h.writer.during(t, func() {
+		h.follow(t, "--set replicas=3")
+		h.awaitMembers(t, 3)
+	})
+}

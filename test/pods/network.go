@@ -1,0 +1,64 @@
+package pods
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"testing"
+)
+
+// routerScript prepares the namespaces of the test process. The file hosts is the DNS zone of the
+// wide-area network.
+const routerScript = mountScript + `
+echo 127.0.0.1 localhost >hosts
+mount --bind hosts /etc/hosts
+ip link set lo up
+echo 1 >/proc/sys/net/ipv4/ip_forward
+`
+
+// runOnRouter runs a script in the namespaces of the test process.
+func runOnRouter(t *testing.T, script string) {
+	t.Helper()
+	cmd := exec.Command("bash", "-euc", script)
+	cmd.Dir = os.Getenv(dirVariable)
+	if out, err := cmd.CombinedOutput(); err != nil {
+		t.Fatalf("%s: %v\n%s", script, err, out)
+	}
+}
+
+// AddHost publishes a DNS name for the test process, the nodes and their pods. CoreDNS caches the
+// absence of a name, so add a name well before its first use.
+func AddHost(t *testing.T, name, address string) {
+	t.Helper()
+	runOnRouter(t, "echo "+address+" "+name+" >>hosts")
+}
+
+var linkCount int
+
+// connect links the node to the router. Its pods are behind NAT.
+func (n *Node) connect(t *testing.T) {
+	t.Helper()
+	linkCount++
+	router := fmt.Sprintf("100.64.%d.1", linkCount)
+	n.address = fmt.Sprintf("100.64.%d.2", linkCount)
+
+	runOnRouter(t, fmt.Sprintf(`ip link add %[1]s up type veth peer name wan netns %[2]d
+		ip address add %[3]s/24 dev %[1]s`, n.Name, n.pid, router))
+	n.Run(t, fmt.Sprintf(`ip link set wan up
+		ip address add %s/24 dev wan
+		ip route add default via %s
+		iptables --table nat --append POSTROUTING --out-interface wan --jump MASQUERADE`, n.address, router))
+}
+
+// AssignAddress gives a Service of the type LoadBalancer an address in the wide-area network, as a cloud
+// provider does. Connections to the Service's previous address are reset.
+func (n *Node) AssignAddress(t *testing.T, namespace, service, address string) {
+	t.Helper()
+	object := "service/" + service + " --namespace " + namespace
+	if previous := n.Run(t, "kubectl get "+object+" -o jsonpath='{.status.loadBalancer.ingress[0].ip}'"); previous != "" {
+		runOnRouter(t, "ip route replace local "+previous+" dev lo table main")
+	}
+	n.Run(t, fmt.Sprintf(`kubectl patch %s --subresource status --patch '{"status": {"loadBalancer": {"ingress": [{"ip": %q}]}}}'`, object, address))
+	n.Await(t, "iptables-save | grep --count --fixed-strings "+address+"/32") // an earlier connection would bypass kube-proxy, and hang
+	runOnRouter(t, "ip route replace "+address+" via "+n.address)
+}

@@ -1,0 +1,106 @@
+package pods
+
+import (
+	"flag"
+	"fmt"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/meshwright/meshwright/internal/doctest"
+	"github.com/meshwright/meshwright/internal/testing/repository"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
+	"github.com/meshwright/meshwright/internal/testing/wait"
+)
+
+// A site is a node, with the terminal of somebody who reads the documentation.
+type site struct {
+	*Node
+	shell  *doctest.Session
+	blocks []*doctest.Block
+}
+
+// readBlocks returns the test's blocks of the documentation. A run of all stages fails if it omits a block.
+func readBlocks(t *testing.T) (blocks []*doctest.Block) {
+	isPartial := testing.Short() || strings.Contains(flag.Lookup("test.run").Value.String()+flag.Lookup("test.skip").Value.String(), "/")
+	for _, page := range []string{
+		"docs/tasks/deployment.md", "docs/tasks/cluster.md", "docs/integrations/installer.md",
+		"docs/tasks/import.md", "docs/integrations/gitops.md", "docs/tasks/troubleshooting.md",
+	} {
+		if isPartial {
+			blocks = append(blocks, doctest.ReadPage(t, page).Blocks...)
+		} else {
+			blocks = append(blocks, doctest.Blocks(t, page)...)
+		}
+	}
+	return slices.DeleteFunc(blocks, func(b *doctest.Block) bool { return b.RunBy != t.Name() })
+}
+
+// newSite starts a node, and opens a terminal on it in the directory dir.
+func newSite(t *testing.T, name, dir string, blocks []*doctest.Block) *site {
+	bin := repository.Path(t, "bin")
+	s := &site{Node: StartNode(t, name, bin+"/pods/images"), blocks: blocks}
+	s.shell = doctest.NewSession(t, doctest.Config{
+		Dir: dir, Prefix: s.Prefix(dir), Timeout: patience,
+		Env: []string{"PATH=" + bin + ":" + os.Getenv("PATH"), "ISTIO=" + bin + "/pods/istio"},
+	})
+	s.shell.Exec(t, "set -o pipefail")
+	return s
+}
+
+// deploy creates or restores the Deployments and Services of some apps.
+func (s *site) deploy(t *testing.T, apps ...string) {
+	t.Helper()
+	for _, app := range apps {
+		s.Apply(t, strings.ReplaceAll(testfile.Read(t, "testdata/app.yaml"), "APP", app))
+	}
+}
+
+// awaitRollouts waits until all Deployments in a namespace are up to date, and their old pods are gone.
+func (s *site) awaitRollouts(t *testing.T, namespace string) {
+	t.Helper()
+	s.Await(t, "kubectl -n "+namespace+" rollout status deployment --timeout=30s")
+	s.await(t, "kubectl -n "+namespace+" get pods -o jsonpath='{..deletionTimestamp}'", "^$")
+}
+
+// block returns the one block of the documentation that has a text.
+func (s *site) block(t *testing.T, text string) *doctest.Block {
+	t.Helper()
+	found := slices.DeleteFunc(slices.Clone(s.blocks), func(b *doctest.Block) bool { return !strings.Contains(b.Content(), text) })
+	if len(found) != 1 {
+		t.Fatalf("the blocks with %q are %v, want one", text, found)
+	}
+	return found[0]
+}
+
+// follow runs the commands of the block that has a text.
+func (s *site) follow(t *testing.T, text string) {
+	t.Helper()
+	s.shell.Run(t, s.block(t, text).Commands...)
+}
+
+// followForwarded is like follow, for a block whose first command forwards a port.
+func (s *site) followForwarded(t *testing.T, text string, port int) {
+	t.Helper()
+	commands := s.block(t, text).Commands
+	s.shell.Run(t, commands[0])
+	s.await(t, fmt.Sprintf("ss --no-header --listening --tcp src 127.0.0.1:%d", port), "LISTEN")
+	s.shell.Run(t, commands[1:]...)
+	s.shell.Exec(t, "kill $!; wait")
+}
+
+// await repeats a command of the terminal until it succeeds and its output matches a pattern.
+func (s *site) await(t *testing.T, command, pattern string) (output string) {
+	t.Helper()
+	wait.Every(t, time.Second, patience, command+" to print "+pattern, func() error {
+		var code int
+		if output, code = s.shell.Try(t, command); code != 0 || !regexp.MustCompile(pattern).MatchString(output) {
+			return fmt.Errorf("exit code %d:\n%s", code, output)
+		}
+		return nil
+	})
+	return output
+}
