@@ -92,9 +92,12 @@ func (p *pages) read(ctx context.Context, path string, decode func(io.Reader) er
 	default:
 		return fmt.Errorf("GET %s: %s", path, resp.Status)
 	}
-	if err := decode(io.LimitReader(resp.Body, maxPageBytes)); err != nil {
+	body := io.LimitReader(resp.Body, maxPageBytes)
+	if err := decode(body); err != nil {
 		return fmt.Errorf("read %s: %w", path, err)
 	}
+	// Closing a body before its end resets the connection, which `kubectl port-forward` reports as an error.
+	_, _ = io.Copy(io.Discard, body)
 	return nil
 }
 
