@@ -87,14 +87,6 @@ func (p *resourcePool) getOrCreate(t *resource.Type, sum setHash, build func() *
 		set := build()
 		set.Type, set.hash, set.version, set.pool = t, sum, sum.version(t), p
 		set.encoded = map[messageKey]sharedBytes{}
-		set.istioRevision = sync.OnceValue(func() string {
-			for o := range set.All() {
-				if o.Revision != "" {
-					return o.Revision
-				}
-			}
-			return ""
-		})
 		return set
 	})
 }

@@ -16,12 +16,11 @@ import (
 type ResourceSet struct {
 	Type *resource.Type
 
-	hash          setHash
-	version       string
-	istioRevision func() string
-	objects       *btree.Map[string, *resource.Resource] // by namespace/name
-	delta         setDelta                               // from the set that it was derived from
-	pool          *resourcePool                          // that the set belongs to
+	hash    setHash
+	version string
+	objects *btree.Map[string, *resource.Resource] // by namespace/name
+	delta   setDelta                               // from the set that it was derived from
+	pool    *resourcePool                          // that the set belongs to
 
 	mu      sync.Mutex // guards encoded
 	encoded map[messageKey]sharedBytes
@@ -54,9 +53,6 @@ func (s *setDelta) names() []string {
 // Version is the hash of the set's objects: equal sets have equal versions, on
 // every node and after every restart.
 func (s *ResourceSet) Version() string { return s.version }
-
-// IstioRevision returns the revision of istiod that the objects are for, or "" if none says it.
-func (s *ResourceSet) IstioRevision() string { return s.istioRevision() }
 
 // Len counts the objects.
 func (s *ResourceSet) Len() int { return s.objects.Len() }

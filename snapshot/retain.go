@@ -217,7 +217,7 @@ func retainedCopy(o *resource.Resource, namespace string, spec proto.Message) *r
 func withSpec(o *resource.Resource, namespace, name string, spec proto.Message) *resource.Resource {
 	made, err := resource.NewResource(&resource.Config{
 		Type: o.Type, Namespace: namespace, Name: name, Labels: o.Labels, Annotations: o.Annotations,
-		Revision: o.Revision, CreatedAt: o.CreatedAt, Spec: spec, Origins: o.Origins,
+		CreatedAt: o.CreatedAt, Spec: spec, Origins: o.Origins,
 	})
 	if err != nil {
 		panic(err) // every part was encoded before

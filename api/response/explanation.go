@@ -175,5 +175,5 @@ const (
 	CauseForeignPolicy       Cause = "ForeignPolicy"       // a security policy from another source applies
 	CauseWrongLabels         Cause = "WrongLabels"         // the policies select other pods than the Service does
 	CauseCAExpired           Cause = "CAExpired"           // the mesh CA has expired
-	CauseMisconfigured       Cause = "Misconfigured"       // istiod has another revision, cluster domain or root namespace than the record
+	CauseMisconfigured       Cause = "Misconfigured"       // istiod has another cluster domain or root namespace than the record
 )

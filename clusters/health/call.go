@@ -107,7 +107,7 @@ func (c *examinedCall) selectAtClient() {
 				wrongIdentity = f
 			}
 			continue
-		case checkFacts, checkRevision, checkClusterDomain, checkRootNamespace, checkCAExpiry, checkProxySync, checkProxyRejection, checkProxyRoot:
+		case checkFacts, checkClusterDomain, checkRootNamespace, checkCAExpiry, checkProxySync, checkProxyRejection, checkProxyRoot:
 		default:
 			continue
 		}

@@ -30,7 +30,7 @@ var (
 	checkConfigSource      = &check{name: "ConfigSource", summary: "Meshwright is not a configuration source of istiod"}
 	checkDualStack         = &check{name: "DualStack", summary: "dual-stack support is off"}
 	checkPathNormalization = &check{name: "PathNormalization", summary: "paths are not normalized as the policies require"}
-	checkRevision          = &check{name: "Revision", summary: "istiod has a different revision", cause: response.CauseMisconfigured, mayAllow: true}
+	checkRevision          = &check{name: "Revision"}
 	checkRootNamespace     = &check{name: "RootNamespace", summary: "istiod has a different root namespace", cause: response.CauseMisconfigured, mayAllow: true}
 	checkClusterDomain     = &check{name: "ClusterDomain", summary: "istiod has a different cluster domain", cause: response.CauseMisconfigured}
 	checkDNSCapture        = &check{name: "DNSCapture", summary: "DNS capture is off", hop: response.HopName, cause: response.CauseNoDNSCapture}

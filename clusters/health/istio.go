@@ -82,10 +82,11 @@ func (e *checks) checkIstiods(k *intent.KubernetesFacts) {
 		return
 	}
 	istiods := k.Istiods
-	if want := e.istio().Revision; want != "" { // otherwise the objects are for all revisions
+	if want := e.istio().Revision; want != "" {
 		istiods = slices.DeleteFunc(slices.Clone(istiods), func(i intent.IstiodFacts) bool { return i.Revision != want })
 		if len(istiods) == 0 {
-			e.add(response.LevelError, checkRevision, nil, upgradeIstiodOrRecord, "No istiod has the record's revision %s, and the others ignore the objects.", want)
+			istiods = k.Istiods
+			e.add(response.LevelWarning, checkRevision, nil, upgradeIstiodOrRecord, "No istiod has the record's revision %s, so no istiod deploys waypoints or other Gateway API gateways.", want)
 		}
 	}
 	for _, i := range istiods {

@@ -948,8 +948,8 @@ components:
         revision:
           type: string
           description: >-
-            The revision for the objects in bundles, which get it as the label istio.io/rev. Over xDS, each istiod
-            that connects gets all objects, except Istio resources whose own label names another revision.
+            The revision of istiod in the generated Helm values. It also deploys the Gateway API gateways, such as waypoints.
+            Every istiod uses all other objects, except Istio resources whose own label names another revision.
         rootNamespace: { type: string, default: istio-system, description: 'The namespace whose Istio configuration applies to the whole mesh, as in meshConfig.rootNamespace.' }
         pathNormalization:
           type: string

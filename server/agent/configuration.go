@@ -138,7 +138,7 @@ func (c *configuration) check(last *discovery.DeltaDiscoveryResponse, responses 
 		}
 		update := snapshot.TypeUpdate{Removed: response.RemovedResources}
 		for _, r := range response.Resources {
-			o, err := decode(t, r.Resource, described.IstioRevision)
+			o, err := decode(t, r.Resource)
 			if err != nil {
 				return nil, err
 			}

@@ -85,7 +85,7 @@ func describeHold(old, next *snapshot.Snapshot) *agentpb.Hold {
 		for o := range is.All() {
 			if before := was.Get(o.FullName()); before == nil {
 				add(&hold.Created, agentpb.HeldResource_CREATED, o)
-			} else if before.Version != o.Version || before.Revision != o.Revision {
+			} else if before.Version != o.Version {
 				add(&hold.Replaced, agentpb.HeldResource_REPLACED, o)
 			}
 		}

@@ -92,7 +92,7 @@ func (f *lastKnownGood) read(cas []*x509.Certificate, cluster intent.Path) (*sto
 		}
 		update := snapshot.TypeUpdate{}
 		for _, encoded := range stored.Resources {
-			o, err := resource.Decode(t, encoded, out.checkpoint.IstioRevision)
+			o, err := resource.Decode(t, encoded)
 			if err != nil {
 				return nil, err
 			}
@@ -186,10 +186,10 @@ func (f *lastKnownGood) write(v *version) error {
 }
 
 // decode reads a resource as a hub sends it.
-func decode(t *resource.Type, body *anypb.Any, revision string) (*resource.Resource, error) {
+func decode(t *resource.Type, body *anypb.Any) (*resource.Resource, error) {
 	encoded, err := proto.MarshalOptions{Deterministic: true}.Marshal(body)
 	if err != nil {
 		return nil, fmt.Errorf("read a resource of kind %s: %w", t.Kind, err)
 	}
-	return resource.Decode(t, encoded, revision)
+	return resource.Decode(t, encoded)
 }

@@ -2,7 +2,6 @@ package checkpoint
 
 import (
 	"bytes"
-	"cmp"
 	"crypto/sha256"
 	"errors"
 	"fmt"
@@ -49,7 +48,6 @@ func New(snap *snapshot.Snapshot, types resource.TypeMask, line timeline.Timelin
 		}
 		c.Types = append(c.Types, t.GroupKind())
 		hash.Write(hashLine(snap, t))
-		c.IstioRevision = cmp.Or(c.IstioRevision, set.IstioRevision()) // the same for all that have one
 	}
 	c.Hash = hash.Sum(nil)
 	return c

@@ -51,7 +51,7 @@ func describeParts(st *state.State, unit, cluster *intent.Object, selections ...
 			out = append(out, fmt.Sprint(p))
 		}
 		for _, c := range configs {
-			out = append(out, fmt.Sprint(nameOf(&c), c.Labels, c.Annotations, c.Revision, c.Origins, resource.MustMarshal(c.Spec)))
+			out = append(out, fmt.Sprint(nameOf(&c), c.Labels, c.Annotations, c.Origins, resource.MustMarshal(c.Spec)))
 		}
 	}
 	slices.Sort(out)

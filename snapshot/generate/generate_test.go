@@ -102,10 +102,6 @@ func clusterGolden(t testing.TB, st *state.State, cluster *intent.Object) (manif
 // manifestsOf returns the manifests of generated objects.
 func manifestsOf(t testing.TB, resources []resource.Config) []map[string]any {
 	t.Helper()
-	revision := ""
-	for _, r := range resources {
-		revision = max(revision, r.Revision) // the same for all that have one
-	}
 	var out []map[string]any
 	for i := range resources {
 		o, err := resource.NewResource(&resources[i])
@@ -113,7 +109,7 @@ func manifestsOf(t testing.TB, resources []resource.Config) []map[string]any {
 			t.Fatal(err)
 		}
 		// The goldens have the manifest as an agent makes it, from the encoded object.
-		decoded, err := resource.Decode(o.Type, o.Encoded, revision)
+		decoded, err := resource.Decode(o.Type, o.Encoded)
 		if err != nil || decoded.Hash != o.Hash {
 			t.Fatalf("%s %s is another object at an agent: %v", o.Type.Kind, o.FullName(), err)
 		}

@@ -18,6 +18,5 @@ import (
 // and no intent says who owns them.
 func addNamespace(g *plan.Group, out output) {
 	namespace := out.addNamed(resource.Namespace, "", g.Namespace, kubernetes.NewSpec(&corev1.Namespace{}))
-	namespace.Revision = "" // it would ask for injection
 	maps.Copy(namespace.Annotations, keepAnnotations)
 }

@@ -1,6 +1,7 @@
 package generate
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -57,7 +58,6 @@ func (o output) addNamed(id resource.TypeID, namespace, name string, spec proto.
 	return o.addConfig(resource.Config{
 		Type: resource.Types[id], Namespace: namespace, Name: name,
 		Labels:      labelsFor(nil),
-		Revision:    o.revision(),
 		Annotations: annotationsFor(o.source.Path, nil),
 		CreatedAt:   o.source.CreatedAt,
 		Spec:        spec,
@@ -67,21 +67,17 @@ func (o output) addNamed(id resource.TypeID, namespace, name string, spec proto.
 
 // addConfig adds an object and returns the stored copy.
 func (o output) addConfig(c resource.Config) *resource.Config {
+	// The label chooses the istiod that deploys a Gateway. On any other object it would hide
+	// the object from the pods that still use another revision during an upgrade.
+	if install := o.cluster.Istio; c.Type.ID == resource.KubernetesGateway && install != nil && install.Revision != "" {
+		c.Labels[resource.RevisionLabel] = cmp.Or(c.Labels[resource.RevisionLabel], install.Revision)
+	}
 	o.configs = append(o.configs, c)
 	return &o.configs[len(o.configs)-1]
 }
 
 func (o output) problem(p intent.Path, format string, args ...any) {
 	o.problems = append(o.problems, plan.NewProblem(p, format, args...))
-}
-
-// revision returns the revision of the istiod that reads the objects in the cluster's
-// API server, or "" for any.
-func (o output) revision() string {
-	if install := o.cluster.Istio; install != nil {
-		return install.Revision
-	}
-	return ""
 }
 
 // labelsFor returns an object's labels together with ours.

@@ -30,9 +30,6 @@ func addRawObject(raw plan.RawObject, out output) {
 	case raw.Owner != "":
 		out.problem(raw.Author, "its %s %s/%s is left out, because that belongs to %s", r.Type.Kind, r.Namespace, r.Name, raw.Owner)
 	default:
-		if _, chosen := r.Labels[resource.RevisionLabel]; !chosen {
-			r.Revision = out.revision()
-		}
 		resource.CompleteHosts(r.Spec, r.Namespace, out.cluster.ClusterDomain)
 		r.Labels = labelsFor(r.Labels)
 		out.addConfig(*r)

@@ -101,6 +101,6 @@ func addServiceLabels(s *plan.Service, out output) {
 	// kubectl refuses an object with this label for an ApplySet, which would own the Service and later prune it.
 	labels["applyset.kubernetes.io/part-of"] = ""
 	service := out.addNamed(resource.Service, s.Namespace, s.Name, &structpb.Struct{})
-	service.Revision, service.Labels = "", labels
+	service.Labels = labels
 	maps.Copy(service.Annotations, keepAnnotations)
 }

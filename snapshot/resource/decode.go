@@ -11,10 +11,9 @@ import (
 	mcp "istio.io/api/mcp/v1alpha1"
 )
 
-// Decode reads an object from its encoded form, see [Resource.Encoded]. The form has all but
-// the istiod revision, which is the same for all xDS objects of a cluster that don't have a
-// label for it. The result has the same hash as the object that was encoded, but no Origins.
-func Decode(t *Type, encoded []byte, revision string) (*Resource, error) {
+// Decode reads an object from its encoded form, see [Resource.Encoded].
+// The result has the same hash as the object that was encoded, but no Origins.
+func Decode(t *Type, encoded []byte) (*Resource, error) {
 	var outer anypb.Any
 	if err := proto.Unmarshal(encoded, &outer); err != nil {
 		return nil, fmt.Errorf("decode an object of kind %s: %w", t.Kind, err)
@@ -30,11 +29,8 @@ func Decode(t *Type, encoded []byte, revision string) (*Resource, error) {
 	if !ok || name == "" || content.Body == nil {
 		return nil, fmt.Errorf("decode an object of kind %s: %w", t.Kind, errors.New("it has no name or no body"))
 	}
-	if _, chosen := content.Metadata.Labels[RevisionLabel]; chosen || !t.IsXDS() {
-		revision = ""
-	}
 	o := &Resource{
-		Type: t, Namespace: namespace, Name: name, Revision: revision,
+		Type: t, Namespace: namespace, Name: name,
 		Labels: content.Metadata.Labels, Annotations: content.Metadata.Annotations,
 		CreatedAt: content.Metadata.CreateTime.AsTime(), Version: content.Metadata.Version,
 		Encoded: encoded,

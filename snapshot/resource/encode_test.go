@@ -61,7 +61,7 @@ func encodeWithProtobuf(t *rapid.T, r *Config, version string) []byte {
 // FuzzDecode checks that an object is refused, or decoded with the hash that it had.
 func FuzzDecode(f *testing.F) {
 	o, err := NewResource(&Config{
-		Type: Types[ServiceEntry], Namespace: "shop", Name: "a", Revision: "canary", Labels: map[string]string{"a": "b"},
+		Type: Types[ServiceEntry], Namespace: "shop", Name: "a", Labels: map[string]string{"a": "b"},
 		CreatedAt: time.Unix(1, 2), Spec: &networking.ServiceEntry{Hosts: []string{"a.example"}},
 	})
 	if err != nil {
@@ -70,7 +70,7 @@ func FuzzDecode(f *testing.F) {
 	f.Add(o.Encoded)
 	f.Add(o.Encoded[:len(o.Encoded)-3])
 	f.Fuzz(func(t *testing.T, encoded []byte) {
-		got, err := Decode(Types[ServiceEntry], encoded, "canary")
+		got, err := Decode(Types[ServiceEntry], encoded)
 		if err == nil && bytes.Equal(encoded, o.Encoded) != (got.Hash == o.Hash) {
 			t.Errorf("%q has the hash %x", encoded, got.Hash)
 		}

@@ -29,12 +29,8 @@ func (o *Resource) Manifest() (map[string]any, error) {
 	if o.Namespace != "" {
 		metadata["namespace"] = o.Namespace
 	}
-	labels := toJSONObject(o.Labels)
-	if o.Revision != "" {
-		labels[RevisionLabel] = o.Revision
-	}
-	if len(labels) > 0 {
-		metadata["labels"] = labels
+	if len(o.Labels) > 0 {
+		metadata["labels"] = toJSONObject(o.Labels)
 	}
 	if len(o.Annotations) > 0 {
 		metadata["annotations"] = toJSONObject(o.Annotations)

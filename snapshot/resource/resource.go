@@ -36,7 +36,6 @@ type Config struct {
 	Name        string
 	Labels      map[string]string
 	Annotations map[string]string
-	Revision    string    // the istiod revision for the label of manifests, or ""
 	CreatedAt   time.Time // when the intent was created: istiod prefers the older of two conflicting objects
 	Spec        proto.Message
 	Origins     []intent.Path // the intents that made it
@@ -50,7 +49,6 @@ type Resource struct {
 	Name        string
 	Labels      map[string]string
 	Annotations map[string]string
-	Revision    string // the istiod revision for the label of manifests, or ""; xDS does not need it, and other types have it in Labels
 	CreatedAt   time.Time
 	Origins     []intent.Path // not part of Hash: for an object from a shared resource set, use Snapshot.Origins
 	Version     string        // hash of spec, labels and annotations
@@ -74,14 +72,8 @@ func NewResource(r *Config) (*Resource, error) {
 	}
 	o := &Resource{
 		Type: r.Type, Namespace: r.Namespace, Name: r.Name,
-		Labels: r.Labels, Annotations: r.Annotations, Revision: r.Revision, CreatedAt: r.CreatedAt, Origins: r.Origins,
+		Labels: r.Labels, Annotations: r.Annotations, CreatedAt: r.CreatedAt, Origins: r.Origins,
 		Workloads: workloadsOf(r.Spec),
-	}
-	if r.Revision != "" && !r.Type.IsXDS() {
-		// Only some objects of these types have the revision, so [Decode] could not supply it.
-		o.Revision, o.Labels = "", map[string]string{}
-		maps.Copy(o.Labels, r.Labels)
-		o.Labels[RevisionLabel] = r.Revision
 	}
 	content := contentHash(body, o.Labels, r.Annotations)
 	o.Version = hex.EncodeToString(content[:12])
@@ -92,7 +84,7 @@ func NewResource(r *Config) (*Resource, error) {
 
 func (o *Resource) setHash() {
 	h := sha256.New()
-	h.Write([]byte(o.Type.GroupKind() + "\x00" + o.Revision + "\x00"))
+	h.Write([]byte(o.Type.GroupKind() + "\x00"))
 	h.Write(o.Encoded)
 	h.Sum(o.Hash[:0])
 }

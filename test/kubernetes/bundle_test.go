@@ -121,7 +121,6 @@ func configurationOf(t *testing.T, i *istiod.Istiod) map[string]istiod.Object {
 		}
 		o.ResourceVersion = "" // the API server has its own
 		delete(o.Labels, "applyset.kubernetes.io/part-of")
-		delete(o.Labels, "istio.io/rev")
 		objects[o.ID()] = o
 	}
 	return objects

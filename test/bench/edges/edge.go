@@ -135,7 +135,7 @@ func (e *edge) rememberVersions(response []byte) error {
 		r := lastFields(value)
 		version := string(r[versionField])
 		if t, _ := resource.TypeByURL(e.typeURL); e.fleet.Protocol == Agent {
-			o, err := resource.Decode(t, r[bodyField], "")
+			o, err := resource.Decode(t, r[bodyField])
 			if err != nil {
 				return err
 			}
