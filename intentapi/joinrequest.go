@@ -39,23 +39,17 @@ func approveAgent(r *request) (*rest.Response, error) {
 		case request.SharedToken != "" && !canReplace:
 			return nil, intent.Errorf(intent.Conflict, "the cluster %s is registered already, and this site would get its configuration and Secrets in the place of its agent: if that is right, approve it with --replace, or replace=true", cluster.ClusterName())
 		default:
-			agent.CertificatesValidFrom = r.State.NextRevocation(cluster, r.CommandTime())
+			agent = r.State.WithRevokedAgents(cluster, r.CommandTime())
 		}
 		agent.JoinTokens = r.withApproval(agent.JoinTokens, p.Name())
 		return append(ops, intent.PutOp(intent.AgentPath(cluster), &agent)), nil
 	})
 }
 
-// withApproval returns the tokens of a cluster, with which no key but the approved one can get
-// a certificate again.
+// withApproval returns the tokens of a cluster with the approval of a key in place of any earlier approval.
 func (r *request) withApproval(tokens []intent.JoinToken, key string) []intent.JoinToken {
 	now := r.CommandTime()
 	tokens = slices.DeleteFunc(r.withoutOldTokens(tokens), func(t intent.JoinToken) bool { return t.Hash == "" })
-	for i, t := range tokens {
-		if isUsed(t) {
-			tokens[i].UsedBy = ""
-		}
-	}
 	return append(tokens, intent.JoinToken{ExpiresAt: now.Add(maxTokenLifetime), UsedAt: now, UsedBy: key})
 }
 

@@ -45,6 +45,9 @@ func createJoinToken(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := r.checkReplacement(cluster, body); err != nil {
+		return nil, err
+	}
 	return r.respondWithToken(func(ca *access.CA) (*response.JoinToken, []intent.Op, error) {
 		if r.State.Get(cluster) == nil {
 			return nil, nil, r.notFound(referenceTo(cluster), response.WithoutDeleted)
@@ -71,6 +74,9 @@ func addCluster(r *request) (*rest.Response, error) {
 	if len(r.AgentHubs) == 0 {
 		return nil, errNoAgentHubs
 	}
+	if err := r.checkReplacement(record.Path, body); err != nil {
+		return nil, err
+	}
 	return r.respondWithToken(func(ca *access.CA) (*response.JoinToken, []intent.Op, error) {
 		stored := r.State.Get(record.Path)
 		if stored != nil && body["cluster"] != nil {
@@ -84,11 +90,20 @@ func addCluster(r *request) (*rest.Response, error) {
 			ops = slices.Insert(ops, 0, registerCluster(record))
 		}
 		answer.Script, answer.Warnings, err = charts.Script(cmp.Or(stored, record), r.invitation(answer))
-		if slices.ContainsFunc(r.State.Agent(record.Path).JoinTokens, isUsed) {
-			answer.Warnings = append(answer.Warnings, "an agent of the cluster has joined before: its certificate stays valid until you run `meshwright cluster quarantine "+answer.Cluster+"`")
-		}
 		return answer, ops, err
 	})
+}
+
+// checkReplacement requires consent to a token whose use would disconnect a working agent.
+func (r *request) checkReplacement(cluster intent.Path, body map[string]any) error {
+	spec, _ := body["spec"].(map[string]any)
+	if replace, _ := spec["replace"].(bool); replace || !r.State.HasJoinedAgent(cluster) || r.State.IsQuarantined(cluster) {
+		return nil
+	}
+	if r.Delivery.IsAgentConnected(r.Context, r.State, cluster) {
+		return intent.Errorf(intent.Conflict, "an agent of cluster %s is connected, and the agent that uses a new token will replace it: if you intend that, add --replace, or set spec.replace", cluster.ClusterName())
+	}
+	return nil
 }
 
 // errNoAgentHubs refuses a script that could not work.
@@ -133,8 +148,6 @@ func (r *request) readExpiry(body map[string]any, lifetime, most time.Duration) 
 	}
 	return r.CommandTime().Add(lifetime), nil
 }
-
-func isUsed(t intent.JoinToken) bool { return !t.UsedAt.IsZero() }
 
 // newJoinToken returns a token for one agent of a cluster, and the operation that stores it.
 func (r *request) newJoinToken(ca *access.CA, cluster intent.Path, expiresAt time.Time) (*response.JoinToken, []intent.Op, error) {

@@ -1,6 +1,7 @@
 package delivery
 
 import (
+	"context"
 	"slices"
 	"time"
 
@@ -42,4 +43,10 @@ func (e *evidence) explainRefusal() string {
 		return "the hub refuses its agent: " + requests[0].Reason + ", and an admin has denied it"
 	}
 	return "the hub refuses its agent: " + requests[0].Reason + ": see `meshwright cluster requests`"
+}
+
+// IsAgentConnected reports whether an agent of a cluster is connected to any node.
+func (o *Observer) IsAgentConnected(ctx context.Context, st *state.State, cluster intent.Path) bool {
+	xds := o.newView(ctx, st, cluster).xdsStatus(cluster)
+	return xds.Connectivity == response.Connected && xds.ViaAgent
 }

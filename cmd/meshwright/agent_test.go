@@ -61,7 +61,7 @@ func (h *testHub) mustRun(stdin string, args ...string) string {
 // newToken returns a join token as the command prints it, with a newline.
 func (h *testHub) newToken(cluster string) string {
 	h.t.Helper()
-	return h.mustRun("", "cluster", "token", cluster)
+	return h.mustRun("", "cluster", "token", "--replace", cluster)
 }
 
 // agentProcess is a running agent.

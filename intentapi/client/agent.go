@@ -13,8 +13,8 @@ import (
 )
 
 // CreateJoinToken returns a token with which one agent can join a cluster.
-func (c *Client) CreateJoinToken(ctx context.Context, cluster intent.Path, validFor time.Duration) (token response.JoinToken, err error) {
-	body := fmt.Appendf(nil, `{"spec":{"validFor":%q}}`, validFor)
+func (c *Client) CreateJoinToken(ctx context.Context, cluster intent.Path, validFor time.Duration, replace bool) (token response.JoinToken, err error) {
+	body := fmt.Appendf(nil, `{"spec":{"validFor":%q,"replace":%t}}`, validFor, replace)
 	err = c.doJSON(ctx, Request{Method: http.MethodPost, Path: string(cluster) + "/join-tokens", Body: body}, &token)
 	return token, err
 }

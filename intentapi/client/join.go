@@ -15,8 +15,8 @@ import (
 
 // AddCluster returns the script for a cluster's site, with a new join token. It registers the
 // cluster with a record. Without one it keeps the cluster's record, or registers the default one.
-func (c *Client) AddCluster(ctx context.Context, cluster intent.Path, record *intent.Object, validFor time.Duration, confirm string) (response.JoinToken, error) {
-	body := map[string]any{"spec": map[string]any{"validFor": validFor.String()}}
+func (c *Client) AddCluster(ctx context.Context, cluster intent.Path, record *intent.Object, validFor time.Duration, replace bool, confirm string) (response.JoinToken, error) {
+	body := map[string]any{"spec": map[string]any{"validFor": validFor.String(), "replace": replace}}
 	if record != nil {
 		body["cluster"] = record
 	}

@@ -2230,6 +2230,7 @@ components:
           additionalProperties: false
           properties:
             validFor: { type: string, description: 'How long the token can be used: from 1s to 168h, 1h by default.' }
+            replace: { type: boolean, description: 'Issue the token although an agent of the cluster is connected. That agent is revoked when the token is used.' }
     AddClusterRequest:
       type: object
       additionalProperties: false
@@ -2240,6 +2241,7 @@ components:
           additionalProperties: false
           properties:
             validFor: { type: string, description: 'How long the token can be used: from 1s to 168h, 1h by default.' }
+            replace: { type: boolean, description: 'Issue the token although an agent of the cluster is connected. That agent is revoked when the token is used.' }
     SharedTokenRequest:
       type: object
       required: [spec]

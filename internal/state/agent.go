@@ -54,3 +54,14 @@ func (s *State) HasSameAgents(other *State) bool {
 	return s.tree(intent.KindAgent) == other.tree(intent.KindAgent) && s.tree(intent.KindAgentCA) == other.tree(intent.KindAgentCA) &&
 		s.timeline.ID == other.timeline.ID
 }
+
+// WithRevokedAgents returns the agent record of a cluster in which all agents that have joined until now are
+// revoked. They can't use their tokens or approvals to get another certificate. Unused tokens stay valid.
+func (s *State) WithRevokedAgents(cluster intent.Path, now time.Time) intent.AgentSpec {
+	agent := s.Agent(cluster)
+	agent.CertificatesValidFrom, agent.JoinTokens = s.NextRevocation(cluster, now), slices.Clone(agent.JoinTokens)
+	for i := range agent.JoinTokens {
+		agent.JoinTokens[i].UsedBy = ""
+	}
+	return agent
+}

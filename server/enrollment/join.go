@@ -48,6 +48,9 @@ func (s *Server) Join(ctx context.Context, r *agentpb.JoinRequest) (*agentpb.Cre
 // the agent is thereby settled.
 func useToken(st *state.State, a *applicant, i int) admission {
 	agent := st.Agent(a.cluster)
+	if st.HasJoinedAgent(a.cluster) { // a replaced machine must not confirm changes for the cluster
+		agent = st.WithRevokedAgents(a.cluster, a.now)
+	}
 	agent.JoinTokens = slices.Clone(agent.JoinTokens)
 	agent.JoinTokens[i].UsedAt, agent.JoinTokens[i].UsedBy = a.now, a.fingerprint
 	ops := []intent.Op{intent.PutOp(intent.AgentPath(a.cluster), &agent)}

@@ -145,6 +145,7 @@ func (s *Server) admitAndIssue(ctx context.Context, address string, certificateR
 		if err != nil {
 			return nil, err
 		}
+		checked = d.Next // the certificate must be newer than the revocation of its predecessor
 		return d.Outcome, nil
 	})
 	if err != nil {

@@ -85,5 +85,5 @@ func (a *Agent) Status(t testing.TB) AgentStatus {
 // JoinToken makes a join token for a cluster, written provider/cluster.
 func (node *Node) JoinToken(t testing.TB, cluster string) string {
 	t.Helper()
-	return strings.TrimSpace(node.Run(t, "", "cluster", "token", cluster))
+	return strings.TrimSpace(node.Run(t, "", "cluster", "token", "--replace", cluster))
 }

@@ -44,6 +44,7 @@ func newAdd(conn *cli.Connection) *cobra.Command {
 	var f recordFlags
 	var validFor time.Duration
 	var confirm string
+	var replace bool
 	cmd := &cobra.Command{
 		Use:   "add CLUSTER",
 		Short: "Register a cluster, and print the script for its site",
@@ -56,7 +57,7 @@ func newAdd(conn *cli.Connection) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			token, err := c.AddCluster(cmd.Context(), cluster, f.record(cluster.Name()), validFor, confirm)
+			token, err := c.AddCluster(cmd.Context(), cluster, f.record(cluster.Name()), validFor, replace, confirm)
 			if err != nil {
 				return err
 			}
@@ -75,6 +76,7 @@ func newAdd(conn *cli.Connection) *cobra.Command {
 	flags.StringVar(&f.spec.TrustDomain, "trust-domain", "", "The trust `domain` of the pods. The default is cluster.local.")
 	flags.StringSliceVar(&f.gateway, "gateway-address", nil, "The `addresses` at which other clusters will reach the east-west gateway. By default there is no gateway.")
 	flags.DurationVar(&validFor, "valid-for", time.Hour, "How long the token can be used, at most 168h.")
+	flags.BoolVar(&replace, "replace", false, replaceUsage)
 	cli.AddConfirmFlag(flags, &confirm)
 	return conn.AddTo(cli.AllowKind(cmd, intent.KindCluster))
 }

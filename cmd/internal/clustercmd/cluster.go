@@ -19,6 +19,8 @@ for one agent. The server can't show it again.
 
 The token alone goes to standard output, and the rest to standard error.`
 
+const replaceUsage = "Issue the token although an agent of the cluster is connected. That agent is revoked when the token is used."
+
 func newCluster(conn *cli.Connection) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "cluster",
@@ -36,6 +38,7 @@ func newCluster(conn *cli.Connection) *cobra.Command {
 
 func newJoinToken(conn *cli.Connection) *cobra.Command {
 	var validFor time.Duration
+	var replace bool
 	cmd := &cobra.Command{
 		Use:   "token CLUSTER",
 		Short: "Print a join token for an agent",
@@ -48,7 +51,7 @@ func newJoinToken(conn *cli.Connection) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			token, err := c.CreateJoinToken(cmd.Context(), cluster, validFor)
+			token, err := c.CreateJoinToken(cmd.Context(), cluster, validFor, replace)
 			if err != nil {
 				return err
 			}
@@ -60,6 +63,7 @@ func newJoinToken(conn *cli.Connection) *cobra.Command {
 		},
 	}
 	cmd.Flags().DurationVar(&validFor, "valid-for", time.Hour, "How long the token can be used, at most 168h.")
+	cmd.Flags().BoolVar(&replace, "replace", false, replaceUsage)
 	return cli.TakeCluster(conn, cmd)
 }
 

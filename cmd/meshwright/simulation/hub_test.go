@@ -184,7 +184,7 @@ func (h *hub) register(edges ...*edge) {
 
 func (h *hub) newToken(e *edge) string {
 	var created struct{ Token string }
-	h.send("POST", e.path()+"/join-tokens", object{}).decode(&created)
+	h.send("POST", e.path()+"/join-tokens", object{"spec": object{"replace": true}}).decode(&created)
 	if h.authorities == 0 {
 		h.authorities = 1 << len(h.world.hubs)
 	}
