@@ -164,7 +164,7 @@ func (i *istiod) compareObject(target Target, sent *resource.Resource, o *Object
 // explainMissing says why istiod does not have a resource. hasNone says that it has no
 // resource at all.
 func (i *istiod) explainMissing(target Target, o *resource.Resource, kinds map[string]bool, hasNone bool) string {
-	revision := target.revisionOf(o)
+	revision := o.Labels[resource.RevisionLabel]
 	switch {
 	case !kinds[o.Type.Group+"/"+o.Type.Kind]:
 		return fmt.Sprintf("istiod %s does not know the kind %s", i.release, o.Type.Kind)

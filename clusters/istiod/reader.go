@@ -215,7 +215,7 @@ func (r *Reader) report(target Target, asked []*istiod, revisions []string) *age
 	for _, t := range types {
 		for o := range target.resources(t).All() {
 			out.Resources++
-			if _, isUnused := findUnused(target, o, asked, replicas); !isUnused {
+			if _, isUnused := findUnused(o, asked, replicas); !isUnused {
 				if len(asked) > 0 {
 					out.Accepted++
 				}
@@ -226,7 +226,7 @@ func (r *Reader) report(target Target, asked []*istiod, revisions []string) *age
 	}
 	unused = resource.TakeTurns(unused, func(o *resource.Resource) intent.Path { return resource.ProjectOf(o.Annotations) })
 	for _, o := range unused[:min(len(unused), maxUnused)] {
-		f, _ := findUnused(target, o, asked, replicas)
+		f, _ := findUnused(o, asked, replicas)
 		out.Unused = append(out.Unused, &agentpb.UnusedResource{Kind: o.Type.Kind, Namespace: o.Namespace, Name: o.Name, State: f.state, Reason: f.reason})
 	}
 	return out
@@ -234,7 +234,7 @@ func (r *Reader) report(target Target, asked []*istiod, revisions []string) *age
 
 // findUnused returns why one of the istiods does not use a resource. A resource that is
 // labeled for one revision of istiod is only for the istiods of that revision.
-func findUnused(target Target, o *resource.Resource, asked []*istiod, replicas map[string]int) (finding, bool) {
+func findUnused(o *resource.Resource, asked []*istiod, replicas map[string]int) (finding, bool) {
 	var first finding
 	count := 0
 	for _, i := range asked {
@@ -245,7 +245,7 @@ func findUnused(target Target, o *resource.Resource, asked []*istiod, replicas m
 			count++
 		}
 	}
-	revision, users := target.revisionOf(o), len(asked)-count
+	revision, users := o.Labels[resource.RevisionLabel], len(asked)-count
 	if revision == "" || users == 0 {
 		return first, count > 0
 	}

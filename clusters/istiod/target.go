@@ -27,11 +27,3 @@ func (t Target) resources(of *resource.Type) *snapshot.ResourceSet {
 	}
 	return t.Snapshot.XDSResources(of.ID)
 }
-
-// revisionOf returns the Istio revision in the label with which a resource reaches istiod, or "".
-func (t Target) revisionOf(o *resource.Resource) string {
-	if t.IsFromAPIServer() && o.Revision != "" {
-		return o.Revision
-	}
-	return o.Labels[resource.RevisionLabel]
-}

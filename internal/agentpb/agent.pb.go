@@ -444,8 +444,6 @@ type Checkpoint struct {
 	IssuedAt *timestamppb.Timestamp `protobuf:"bytes,4,opt,name=issued_at,json=issuedAt,proto3" json:"issued_at,omitempty"`
 	// The types that have resources, group/Kind.
 	Types []string `protobuf:"bytes,5,rep,name=types,proto3" json:"types,omitempty"`
-	// The istiod revision of the resources that xDS can carry, "" for none. The versions depend on it.
-	IstioRevision string `protobuf:"bytes,6,opt,name=istio_revision,json=istioRevision,proto3" json:"istio_revision,omitempty"`
 	// The timeline that the revisions are on.
 	Timeline *Timeline `protobuf:"bytes,10,opt,name=timeline,proto3" json:"timeline,omitempty"`
 	// No write after this revision has changed the resources.
@@ -519,13 +517,6 @@ func (x *Checkpoint) GetTypes() []string {
 		return x.Types
 	}
 	return nil
-}
-
-func (x *Checkpoint) GetIstioRevision() string {
-	if x != nil {
-		return x.IstioRevision
-	}
-	return ""
 }
 
 func (x *Checkpoint) GetTimeline() *Timeline {
@@ -1727,14 +1718,13 @@ const file_internal_agentpb_agent_proto_rawDesc = "" +
 	"\vCredentials\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x12 \n" +
 	"\vcertificate\x18\x02 \x01(\fR\vcertificate\x12 \n" +
-	"\vauthorities\x18\x03 \x03(\fR\vauthorities\"\xde\x03\n" +
+	"\vauthorities\x18\x03 \x03(\fR\vauthorities\"\xb7\x03\n" +
 	"\n" +
 	"Checkpoint\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x12\x1a\n" +
 	"\brevision\x18\x03 \x01(\x04R\brevision\x127\n" +
 	"\tissued_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\bissuedAt\x12\x14\n" +
-	"\x05types\x18\x05 \x03(\tR\x05types\x12%\n" +
-	"\x0eistio_revision\x18\x06 \x01(\tR\ristioRevision\x129\n" +
+	"\x05types\x18\x05 \x03(\tR\x05types\x129\n" +
 	"\btimeline\x18\n" +
 	" \x01(\v2\x1d.meshwright.agent.v1.TimelineR\btimeline\x12)\n" +
 	"\x10changed_revision\x18\v \x01(\x04R\x0fchangedRevision\x12;\n" +

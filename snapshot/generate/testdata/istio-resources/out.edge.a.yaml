@@ -6,7 +6,6 @@ metadata:
     note: mine
   labels:
     app.kubernetes.io/managed-by: meshwright
-    istio.io/rev: canary
     team: web
   name: split
   namespace: shop

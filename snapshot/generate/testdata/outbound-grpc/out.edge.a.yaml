@@ -18,7 +18,6 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/pay
   labels:
     app.kubernetes.io/managed-by: meshwright
-    istio.io/rev: canary
   name: mw-shop-prod-pay-a43fa6qdozpi5zle
   namespace: shop
 spec:
@@ -39,7 +38,6 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/pay
   labels:
     app.kubernetes.io/managed-by: meshwright
-    istio.io/rev: canary
   name: mw-shop-prod-pay-a43fa6qdozpi5zle
   namespace: shop
 spec:

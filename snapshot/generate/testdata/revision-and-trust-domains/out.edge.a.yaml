@@ -18,7 +18,6 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-    istio.io/rev: canary
   name: mw-shop-prod-reviews-gateway-re-pyq2t635bv5n4bsv
   namespace: istio-system
 spec:
@@ -46,7 +45,6 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-    istio.io/rev: canary
   name: mw-shop-prod-reviews-gateway-re-pyq2t635bv5n4bsv
   namespace: istio-system
 spec:
@@ -66,7 +64,6 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-    istio.io/rev: canary
   name: mw-shop-prod-reviews-service-pq5pyyhs65v7rwem
   namespace: shop
 spec:
@@ -82,7 +79,6 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-    istio.io/rev: canary
   name: mw-shop-prod-reviews-vvasrh6vufzwmr5t
   namespace: istio-system
 spec:
@@ -105,7 +101,6 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-    istio.io/rev: canary
   name: mw-shop-prod-reviews-vvasrh6vufzwmr5t
   namespace: shop
 spec:
@@ -122,7 +117,6 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-    istio.io/rev: canary
   name: mw-shop-prod-reviews-peers-f7pby6ama2vdnpag
   namespace: shop
 spec:
@@ -142,7 +136,6 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
   labels:
     app.kubernetes.io/managed-by: meshwright
-    istio.io/rev: canary
   name: mw-shop-prod-reviews-web-allow-kwh7n3jk2ucq6jif
   namespace: shop
 spec:
