@@ -74,7 +74,7 @@ func addCluster(r *request) (*rest.Response, error) {
 	if len(r.AgentHubs) == 0 {
 		return nil, errNoAgentHubs
 	}
-	if err := r.checkReplacement(record.Path, body); err != nil {
+	if err := r.checkReplacement(record.Path, body); err != nil && body["cluster"] == nil { // with a record, the name is taken
 		return nil, err
 	}
 	return r.respondWithToken(func(ca *access.CA) (*response.JoinToken, []intent.Op, error) {

@@ -123,14 +123,10 @@ func TestJoinTokenWithNewline(t *testing.T) {
 	t.Parallel()
 	h := startHub(t)
 	token := func() string { return h.newToken("edge/shop-1") }
-	for _, r := range []agentProcess{
-		h.startAgent(t.TempDir(), nil, "--join-token", token()),
-		h.startAgent(t.TempDir(), cli.Environment{"MESHWRIGHT_JOIN_TOKEN": token()}),
-		h.startAgent(t.TempDir(), nil, "--join-token-file", testfile.Temp(t, token())),
-		h.startAgent(t.TempDir(), nil, "--config", testfile.Temp(t, "join-token: |\n  "+token())),
-	} {
-		r.waitUntilConnected("edge/shop-1")
-	}
+	h.startAgent(t.TempDir(), nil, "--join-token", token()).waitUntilConnected("edge/shop-1")
+	h.startAgent(t.TempDir(), cli.Environment{"MESHWRIGHT_JOIN_TOKEN": token()}).waitUntilConnected("edge/shop-1")
+	h.startAgent(t.TempDir(), nil, "--join-token-file", testfile.Temp(t, token())).waitUntilConnected("edge/shop-1")
+	h.startAgent(t.TempDir(), nil, "--config", testfile.Temp(t, "join-token: |\n  "+token())).waitUntilConnected("edge/shop-1")
 }
 
 // TestJoinInBackground starts a revoked agent with a new token while no hub answers. It serves

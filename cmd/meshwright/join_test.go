@@ -79,7 +79,7 @@ func TestAddCluster(t *testing.T) {
 	waitForPage(t, h.url()+"/v2/cluster-providers/edge/clusters/depot", `"labels":{"tier":"depot"}`)
 
 	h.mustFail("the cluster edge/depot is registered already", "cluster", "add", "edge/depot", "--region", "south")
-	h.checkScript("depot.sh", h.mustRun("", "cluster", "add", "depot"))
+	h.checkScript("depot.sh", h.mustRun("", "cluster", "add", "depot", "--replace"))
 	h.mustFail("/spec/trustDomain", "cluster", "add", "edge/other", "--trust-domain", "$(id)")
 	h.mustFail("cluster edge/other not found", "status", "edge/other")
 }
@@ -187,7 +187,10 @@ func TestRefusedAgent(t *testing.T) {
 func TestRotation(t *testing.T) {
 	t.Parallel()
 	h := startHub(t)
-	early, late := h.joinAgent(), h.joinAgent()
+	early, late := h.joinAgent(), t.TempDir()
+	site := h.startSite(late, tokenOf(h.mustRun("", "cluster", "add", "edge/shop-2"), ""))
+	site.waitUntilConnected("edge/shop-2")
+	site.stop()
 	h.stop()
 	h.authority = accesstest.NewCA(t)
 	h.start()
@@ -195,7 +198,7 @@ func TestRotation(t *testing.T) {
 	shell := doctest.NewSession(t, doctest.Config{Env: []string{"MESHWRIGHT_SERVER=" + h.url(), "PATH=" + os.Getenv("PATH")}})
 	shell.Run(t, blocks[0].Commands...)
 
-	site := h.startSite(early, "")
+	site = h.startSite(early, "")
 	site.waitForLog("the agent's certificate is renewed")
 	site.waitUntilConnected("edge/shop-1")
 	site.stop()
@@ -210,7 +213,7 @@ func TestRotation(t *testing.T) {
 	site.waitUntilReady()
 	waitForPage(t, site.url+"/status", "the hub does not have the agent authority")
 	site.stop()
-	h.startSite(late, h.newToken("edge/shop-1")).waitUntilConnected("edge/shop-1")
+	h.startSite(late, h.newToken("edge/shop-2")).waitUntilConnected("edge/shop-2")
 }
 
 // TestRestoredAuthority restores a backup into a new store that has an agent authority already.

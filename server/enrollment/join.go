@@ -53,6 +53,8 @@ func useToken(st *state.State, a *applicant, i int) admission {
 	}
 	agent.JoinTokens = slices.Clone(agent.JoinTokens)
 	agent.JoinTokens[i].UsedAt, agent.JoinTokens[i].UsedBy = a.now, a.fingerprint
+	// A spare token from before this join would replace the agent without anybody's consent.
+	agent.JoinTokens = slices.DeleteFunc(agent.JoinTokens, func(t intent.JoinToken) bool { return t.UsedAt.IsZero() })
 	ops := []intent.Op{intent.PutOp(intent.AgentPath(a.cluster), &agent)}
 	if request := st.Get(a.requestPath()); request != nil {
 		ops = append(ops, intent.Op{Method: intent.Delete, Path: request.Path})

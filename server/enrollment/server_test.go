@@ -346,17 +346,19 @@ func TestStoreUnavailable(t *testing.T) {
 // TestJoinRevokesPredecessor checks that only the agent that joined last can get certificates.
 func TestJoinRevokesPredecessor(t *testing.T) {
 	h, old, replacement := newHub(t), newAgent(t), newAgent(t)
-	oldToken, newToken, unchanged := h.token(), h.token(), func(*agentpb.RenewRequest) {}
+	oldToken, spareToken, unchanged := h.token(), h.token(), func(*agentpb.RenewRequest) {}
+	first := old.join(h, oldToken)
+	newToken := h.token()
 	got := []string{
-		old.join(h, oldToken), replacement.join(h, newToken),
+		first, newAgent(t).join(h, spareToken), replacement.join(h, newToken),
 		old.join(h, oldToken), old.renew(h, unchanged),
 		replacement.join(h, newToken), replacement.renew(h, unchanged),
 	}
 	for i := range got {
-		got[i], _, _ = strings.Cut(got[i], ": the agent waits")
+		got[i], _, _ = strings.Cut(got[i], ": ")
 	}
 	used := "the join token was used at " + h.now.UTC().Format(time.RFC3339) + ", and is good for one agent"
-	if diff := cmp.Diff([]string{"", "", used, "the agent's certificate was revoked", "", ""}, got); diff != "" {
+	if diff := cmp.Diff([]string{"", "the join token is not known", "", used, "the agent's certificate was revoked", "", ""}, got); diff != "" {
 		t.Errorf("the rejections (-want +got):\n%s", diff)
 	}
 }

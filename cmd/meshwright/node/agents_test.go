@@ -88,8 +88,13 @@ func (e *edge) subscribe(n *Node) (discovery.AggregatedDiscoveryService_StreamAg
 // joinToken asks for a join token for the cluster a.
 func joinToken(t *testing.T, n *Node) string {
 	t.Helper()
+	return joinTokenOf(t, n, clusterURL)
+}
+
+func joinTokenOf(t *testing.T, n *Node, cluster string) string {
+	t.Helper()
 	var answer struct{ Token string }
-	if err := json.Unmarshal([]byte(mustCall(t, n, 201, "POST", clusterURL+"/join-tokens", `{}`)), &answer); err != nil {
+	if err := json.Unmarshal([]byte(mustCall(t, n, 201, "POST", cluster+"/join-tokens", `{}`)), &answer); err != nil {
 		t.Fatal(err)
 	}
 	return answer.Token
@@ -351,6 +356,8 @@ func TestLargeCalls(t *testing.T) {
 // TestConcurrentCalls starts one call more than a caller may, and never sends the requests.
 func TestConcurrentCalls(t *testing.T) {
 	n, stranger, joined := startWithAgent(t)
+	const other = "/v2/cluster-providers/edge/clusters/other"
+	mustCall(t, n, 201, "PUT", other, `{"spec":{}}`)
 	for method, conn := range map[string]*grpc.ClientConn{
 		agentpb.Reports_Report_FullMethodName: joined.dial(n), agentpb.Enrollment_GetHubInfo_FullMethodName: stranger.dial(n),
 	} {
@@ -369,7 +376,7 @@ func TestConcurrentCalls(t *testing.T) {
 		if got := status.Convert(<-ended).Message(); got != want {
 			t.Errorf("%s: got %q, want %q", method, got, want)
 		}
-		if answer := newEdge(t, joined.servers).join(n, joinToken(t, n)); answer != "OK" {
+		if answer := newEdge(t, joined.servers).join(n, joinTokenOf(t, n, other)); answer != "OK" {
 			t.Errorf("%s: another agent's join: %s", method, answer)
 		}
 		cancel()
