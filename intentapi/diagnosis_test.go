@@ -224,3 +224,11 @@ func TestRolloutHealth(t *testing.T) {
 		})
 	}
 }
+
+func TestClusterVersions(t *testing.T) {
+	t.Parallel()
+	s := start(t)
+	s.fleet()
+	s.reportFacts("edge-1", `{"meshes":[{"release":"1.30.1","caExpiry":"2030-01-02T03:04:05Z"},{"release":"1.31.0","caExpiry":"2030-01-02T03:04:05Z"}]}`)
+	diff(t, "the columns", [][]string{{"1.30.1,1.31.0", ""}, {"2030-01-02", ""}}, [][]string{s.column("clusters", "Istio"), s.column("clusters", "CA expires")})
+}

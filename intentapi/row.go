@@ -284,7 +284,22 @@ func (b *rowBuilder) addCluster(o *intent.Object, spec *intent.ClusterSpec) {
 	b.addWide("Network", spec.Network)
 	b.addWide("Gateways", gateways...)
 	b.addWide("Authorities", spec.Authorities...)
+	b.addVersions(o.Path)
 	b.addWide("Message", status.Sync.Message)
+}
+
+// addVersions adds what a cluster's agent has last reported about itself and Istio. During an upgrade, Istio has two versions.
+func (b *rowBuilder) addVersions(cluster intent.Path) {
+	var releases, expiries []string
+	for _, m := range cmp.Or(b.State.Facts(cluster).Facts, &intent.ClusterFacts{}).Meshes {
+		releases = append(releases, m.Release)
+		if !m.CAExpiry.IsZero() {
+			expiries = append(expiries, m.CAExpiry.UTC().Format(time.DateOnly))
+		}
+	}
+	b.addWide("Agent", cmp.Or(b.State.AgentStatus(cluster).Report, &intent.AgentReport{}).Version)
+	b.addWide("Istio", slices.Compact(releases)...)
+	b.addWide("CA expires", slices.Compact(expiries)...)
 }
 
 func (b *rowBuilder) addRoleBinding(spec *intent.RoleBindingSpec) {

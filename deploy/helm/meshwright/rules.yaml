@@ -109,7 +109,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The mesh CA of a cluster expires in {{ $value | humanizeDuration }}."
-          description: "New connections between its pods will then fail. `meshwright doctor` of that cluster has the finding CAExpiry."
+          description: "New connections between its pods will then fail. `meshwright get clusters -o wide` shows when each CA expires."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#a-cluster-is-degraded
       - alert: MeshwrightClusterDisconnected
         expr: max without (instance, pod) (meshwright_fleet_disconnected_clusters{longer_than="1h"}) > 0
