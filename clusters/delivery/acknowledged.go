@@ -26,7 +26,7 @@ func (o *Observer) Acknowledged(ctx context.Context, st *state.State, clusters .
 		return out
 	}
 	isBuilt := o.WaitForBuild(ctx, st.Revision())
-	v, h := o.newView(ctx, st, clusters...), o.newHistory(st, "")
+	v, h := o.newView(ctx, st, clusters...), o.newHistory(st)
 	for _, cluster := range clusters {
 		if summary := o.Snapshots.Summary(cluster); summary != nil && isBuilt {
 			out[cluster] = v.evidence(summary).acknowledgedRevision(h)

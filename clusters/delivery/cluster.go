@@ -62,7 +62,7 @@ func (o *Observer) Cluster(ctx context.Context, st *state.State, cluster intent.
 		out.Sync.Message = strings.TrimPrefix(out.Sync.Message+"; the istiod at "+e.lagging[0].Address+" is behind the others", "; ")
 	}
 	if out.Sync.State != response.StateQuarantined {
-		out.Pending = e.pendingChanges(o.newHistory(st, ""), snap, canRead)
+		out.Pending = e.pendingChanges(o.newHistory(st), snap, canRead)
 	}
 	canReadOne := func(p intent.Path) bool { return canRead(p) }
 	out.Problems = ReadableProblems(problems, canReadOne)

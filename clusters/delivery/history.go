@@ -27,8 +27,8 @@ type snapshotKey struct {
 	cluster  intent.Path
 }
 
-func (o *Observer) newHistory(st *state.State, p intent.Path) *history {
-	return (&history{cache: o.Snapshots, current: st, states: map[intent.Revision]*state.State{st.Revision(): st}}).of(p)
+func (o *Observer) newHistory(st *state.State) *history {
+	return (&history{cache: o.Snapshots, current: st, states: map[intent.Revision]*state.State{st.Revision(): st}}).of("")
 }
 
 // stateAt returns the State of a revision. It goes back from the nearest later one that it has.

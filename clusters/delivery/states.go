@@ -51,7 +51,7 @@ func (o *Observer) NewStates(ctx context.Context, st *state.State, canRead func(
 func (o *Observer) newStatesWithoutView(st *state.State, canRead func(intent.Path) bool) *States {
 	stored := o.newStoredProgress(st, o.isBuilt(st.Revision()))
 	return &States{
-		stored: stored, history: o.newHistory(st, ""), canRead: canRead, behind: sync.OnceValue(stored.behind),
+		stored: stored, history: o.newHistory(st), canRead: canRead, behind: sync.OnceValue(stored.behind),
 		byCluster: map[intent.Path]*class{}, byKey: map[classKey]*class{},
 		exactSince: sync.OnceValue(func() intent.Revision {
 			since, _ := st.ExactSince("")

@@ -14,7 +14,7 @@ import (
 // that of a configuration which the cluster was sent, and otherwise gets revision 0, which confirms nothing.
 // Acknowledgments over xDS stay as they are, because their stream knows what it has sent.
 func (o *Observer) Verify(st *state.State, acknowledgments ...intent.ClusterStatus) []intent.ClusterStatus {
-	out, h := slices.Clone(acknowledgments), o.newHistory(st, "")
+	out, h := slices.Clone(acknowledgments), o.newHistory(st)
 	for i, a := range out {
 		if a.Installer != nil {
 			out[i].Installer = new(*a.Installer)

@@ -18,14 +18,16 @@ func TestDoctorWithoutFacts(t *testing.T) {
 	env := cli.Environment{"MESHWRIGHT_SERVER": h.url()}
 	waitForLine(t, func() string { return h.mustRun("", "status", "edge/shop-1") }, "Unknown", "Facts", "no permissions")
 	got := meshwright("", env, "doctor", "edge/shop-1")
-	want := []any{cli.ExitRefused, "meshwright: cluster edge/shop-1 is not known to be in sync and healthy\n",
+	want := []any{
+		cli.ExitRefused, "meshwright: cluster edge/shop-1 is not known to be in sync and healthy\n",
 		`Sync:   Unverified: no istiod is connected to the agent: check that istiod runs, and that the agent is in its meshConfig.configSources
 Health: Unknown
 
 LEVEL     CHECK   FINDING
 Unknown   Facts   Some facts are unknown, because the agent can't read from istiod: istiod at 127.0.0.1:1: Get "http://127.0.0.1:1/version": dial tcp 127.0.0.1:1: connect: connection refused.
 Unknown   Facts   Some facts are unknown, because the agent has no permissions in Kubernetes: set permissions in its chart, or start it with --kubeconfig.
-`}
+`,
+	}
 	if diff := cmp.Diff(want, []any{got.Code, got.Stderr, got.Stdout}); diff != "" {
 		t.Errorf("doctor (-want +got):\n%s", diff)
 	}

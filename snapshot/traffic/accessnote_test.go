@@ -95,11 +95,13 @@ func TestPeers(t *testing.T) {
 		},
 		"allowed with an unknown account": {
 			[]intent.Op{fleettest.PutOp(t, own, fleettest.GroupSpec("shop", 0, 0)), allow},
-			response.CauseNotAClient, []string{denied + ", because the service account of app server is unknown"},
+			response.CauseNotAClient,
+			[]string{denied + ", because the service account of app server is unknown"},
 		},
 		"its own client": {
 			[]intent.Op{fleettest.PutOp(t, fleettest.ServicePath(0, 0)+"/clients/server", &intent.ClientSpec{App: "server", AppLabel: "app=server0", Access: intent.AccessListed})},
-			response.CauseNoAccessPoint, []string{denied},
+			response.CauseNoAccessPoint,
+			[]string{denied},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
