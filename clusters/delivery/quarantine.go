@@ -14,7 +14,9 @@ import (
 // confirmed it or have proxies that are behind. The list is in path order.
 func (o *Observer) UnconfirmedQuarantine(ctx context.Context, st *state.State, record *intent.Object) []intent.Path {
 	revision, clusters := scopeOfQuarantine(st, record)
-	clusters = slices.DeleteFunc(clusters, func(cluster intent.Path) bool { return st.Get(cluster) == nil || st.IsQuarantined(cluster) })
+	// An older configuration, or that of a rollout, may admit the cluster although the stored intents did not.
+	reachable := slices.DeleteFunc(o.Behind(ctx, st), func(cluster intent.Path) bool { return st.Get(cluster).ClusterSpec().Gateway(intent.EastWest) == nil })
+	clusters = slices.DeleteFunc(state.UniteClusters(clusters, reachable), func(cluster intent.Path) bool { return st.Get(cluster) == nil || st.IsQuarantined(cluster) })
 	if len(clusters) == 0 {
 		return nil
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/clusters/health"
 	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/rules"
 	"github.com/meshwright/meshwright/snapshot/bundle"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -157,4 +158,21 @@ func TestRevocationAwaitsProxies(t *testing.T) {
 	expect(t, "with an absent proxy", []string{"edge/c0", "InSync", "Degraded", "ProxySync"}, conditions())
 	report()
 	expect(t, "with current proxies and other findings", []string(nil), conditions())
+}
+
+// TestQuarantineOfFormerCaller checks a cluster that still admits the stolen one through a client that was revoked earlier.
+func TestQuarantineOfFormerCaller(t *testing.T) {
+	r, stolen := newRig(t), fleettest.ClusterPath(1)
+	r.visit(c0)
+	r.MustApply(t, fleettest.RemoveOp(accessPath), fleettest.RemoveOp(clientPath))
+	if err := r.Run(rules.Command{Kind: rules.Quarantine, At: fleettest.Epoch, Quarantine: &rules.QuarantineChange{Cluster: stolen}}); err != nil {
+		t.Fatal(err)
+	}
+	unconfirmed := func() string {
+		return fmt.Sprint(r.observer.UnconfirmedQuarantine(t.Context(), r.State(), r.State().Get(stolen)))
+	}
+
+	expect(t, "while it is offline", fmt.Sprint([]intent.Path{c0}), unconfirmed())
+	r.visit(c0)
+	expect(t, "after its return", "[]", unconfirmed())
 }

@@ -57,6 +57,9 @@ func writeDiagnosis(w io.Writer, d *response.Diagnosis) {
 		fmt.Fprintln(w)
 		writeClusterFindings(w, d.Findings)
 	}
+	if d.Sync.State == response.StateIncomplete || d.Sync.State == response.StateRejected {
+		fmt.Fprintf(w, "\nRun `meshwright status %s` to see the affected objects.\n", d.Cluster)
+	}
 	if d.Hidden > 0 {
 		fmt.Fprintf(w, "Findings about intents that you may not read: %d.\n", d.Hidden)
 	}

@@ -37,7 +37,8 @@ The command fails as soon as a cluster rejects an object. It keeps waiting while
 still be on their way. After the timeout it prints the status of the intent, and fails with the cause.
 
 --skip-offline doesn't wait for clusters that are disconnected or have never connected, and lists them. Except with
---for=deleted, at least one cluster must still meet the condition.
+--for=deleted, at least one cluster must still meet the condition. A cluster that only an installer reports on is
+never skipped.
 
 The command covers all that is within the object: the clients, access points and routes of a service, or the intents
 of a group or a project.
