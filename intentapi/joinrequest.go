@@ -38,6 +38,8 @@ func approveAgent(r *request) (*rest.Response, error) {
 			ops = append(ops, registerCluster(r.State.SharedToken(request.SharedToken).Cluster(cluster.Name())))
 		case request.SharedToken != "" && !canReplace:
 			return nil, intent.Errorf(intent.Conflict, "the cluster %s is registered already, and this site would get its configuration and Secrets in the place of its agent: if that is right, approve it with --replace, or replace=true", cluster.ClusterName())
+		case !canReplace && r.Delivery.IsAgentConnected(r.Context, r.State, cluster):
+			return nil, intent.Errorf(intent.Conflict, "an agent of cluster %s is connected, and the approved agent would replace it: if you intend that, add --replace, or replace=true", cluster.ClusterName())
 		default:
 			agent = r.State.WithRevokedAgents(cluster, r.CommandTime())
 		}

@@ -16,7 +16,6 @@ import (
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/doctest"
 	"github.com/meshwright/meshwright/internal/testing/golden"
-	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
 // startSite starts an agent that knows only the hub's address, and perhaps a token.
@@ -243,14 +242,15 @@ func TestRestoredAuthority(t *testing.T) {
 func TestReplacedAgent(t *testing.T) {
 	t.Parallel()
 	h := startHub(t)
-	h.startSite(h.joinAgent(), "").waitUntilConnected("edge/shop-1")
+	old := h.startSite(h.joinAgent(), "")
+	old.waitUntilConnected("edge/shop-1")
 	for _, command := range []string{"token", "add"} {
 		h.mustFail("an agent of cluster edge/shop-1 is connected", "cluster", command, "edge/shop-1")
 	}
 
 	token := tokenOf(h.mustRun("", "cluster", "add", "edge/shop-1", "--replace"), "")
 	h.startSite(t.TempDir(), token).waitUntilConnected("edge/shop-1")
-	wait.True(t, "the old agent to be refused", func() bool {
-		return strings.Contains(h.mustRun("", "cluster", "requests"), "the agent's certificate was revoked")
-	})
+	key := old.waitForKey()
+	h.checkRequests(response.JoinRequest{Cluster: "edge/shop-1", Key: key, Reason: "the agent's certificate was revoked"})
+	h.mustFail("an agent of cluster edge/shop-1 is connected", "cluster", "approve", "edge/shop-1", key)
 }

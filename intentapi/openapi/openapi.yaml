@@ -118,7 +118,7 @@ components:
     replace:
       name: replace
       in: query
-      description: 'Let a site with a shared token take the name of a registered cluster, which keeps its record.'
+      description: 'Replace a connected agent, or let a site with a shared token take the name of a registered cluster, which keeps its record.'
       schema: { type: boolean }
     timeline:
       name: timeline

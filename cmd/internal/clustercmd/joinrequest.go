@@ -70,7 +70,7 @@ func newApprove(conn *cli.Connection) *cobra.Command {
 	cmd := newDecision(conn, "approve", "approved", "Approve an agent that waits", approveLong, func(c *client.Client, ctx context.Context, cluster intent.Path, key string) error {
 		return c.ApproveAgent(ctx, cluster, key, replace, confirm)
 	})
-	cmd.Flags().BoolVar(&replace, "replace", false, "Let a site with a shared token take the name of a registered cluster, which keeps its record.")
+	cmd.Flags().BoolVar(&replace, "replace", false, "Replace a connected agent, or let a site with a shared token take the name of a registered cluster, which keeps its record.")
 	cli.AddConfirmFlag(cmd.Flags(), &confirm)
 	return cmd
 }
