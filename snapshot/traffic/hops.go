@@ -343,9 +343,10 @@ func (t *trace) arrive(d *departure, share *plan.CallShare, to response.Destinat
 		seen = append(seen, q)
 	}
 	id := identity{trustDomain: clusterSpec(t.latest, t.cluster).TrustDomain, namespace: t.app.namespace, account: t.app.account}
-	to.Hops = append(to.Hops, t.enterPods(d, server, share.TLSMode, id, seen)...)
+	clientMode := s.clientTLSMode(share.TLSMode, t.serviceIn(s.state), t.cluster, server, t.port)
+	to.Hops = append(to.Hops, t.enterPods(d, server, clientMode, id, seen)...)
 	leg.Judge = func(trustDomain, account string) response.Hop {
-		tlsMode, copied := share.TLSMode, *t // its notes would be about another call
+		tlsMode, copied := clientMode, *t // its notes would be about another call
 		if trustDomain == "" {
 			tlsMode = intent.TLSNone
 		}

@@ -5,6 +5,10 @@ import (
 	"slices"
 
 	security "istio.io/api/security/v1beta1"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/snapshot/plan"
+	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
 // tlsMode says whether pods require, accept or refuse mutual TLS at a port.
@@ -58,4 +62,21 @@ func portsWithOwnMode(policies []object) (out []int) {
 		}
 	}
 	return out
+}
+
+// clientTLSMode returns the TLS mode of a planned call, as in [intent.Management]. Local callers of an audited
+// service use Istio's auto mTLS, which sends plain text to pods that refuse mutual TLS.
+// See https://istio.io/latest/docs/ops/configuration/traffic-management/tls-configuration/#auto-mtls.
+func (s *graphBuilder) clientTLSMode(planned string, service *intent.Object, from, to intent.Path, port intent.ServicePort) string {
+	hasFixedMode := func(o *intent.Object) bool {
+		return !o.ServiceSpec().IsAudited() || o.ServiceSpec().TLSMode() != intent.TLSMutual
+	}
+	if from != to || service == nil || hasFixedMode(service) || slices.ContainsFunc(s.state.IntentsOfService(service), hasFixedMode) {
+		return planned
+	}
+	policies := ofType(s.policiesOf(s.podsOf(service, to)), resource.PeerAuthentication)
+	if mode, _ := tlsModeAt(policies, plan.RootNamespace(clusterSpec(s.state, to)), port.PodPort()); !acceptsConnection(mode, true) {
+		return intent.TLSNone
+	}
+	return planned
 }

@@ -349,7 +349,7 @@ func (c *serviceCalls) newWay(r *plan.CallerRoutes, routes []plan.CallRoute, por
 						answers[server] = &answer{}
 					}
 					if !isEvaluated[server] {
-						v := c.verdictAt(r, server, port, id.over(share.TLSMode), from)
+						v := c.verdictAt(r, server, port, id.over(c.clientTLSMode(share.TLSMode, c.service, cluster, server, port)), from)
 						if share.TLSMode == intent.TLSSimple && port.Protocol.IsHTTP() && c.hasSidecarOn(r, server) {
 							v = verdict{problem: "the service's sidecar refuses TLS for the app on an HTTP port", notEvaluated: v.notEvaluated}
 						}
