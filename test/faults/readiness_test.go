@@ -83,13 +83,15 @@ func TestReadinessInPartitions(t *testing.T) {
 		}
 		return errors.Join(errs...)
 	})
+	s.Nodes[2].Put(t, objectPath(0), object(0, 1))
 	var want []any
 	s.Nodes[2].Get(t, "/v2/cluster-providers/edge/clusters?consistency=linearizable", &want)
 
-	objects := s.firstResponse(t, 2)
-	if len(objects) == 0 {
-		t.Fatal("the example gives the edge no objects")
-	}
+	var objects map[string]int
+	wait.True(t, "the edge gets the object", func() bool {
+		objects = s.firstResponse(t, 2)
+		return len(objects) > 0
+	})
 
 	s.Isolate(2)
 	s.waitForProbes(t, readyNode, readyNode, cutOffNode)
