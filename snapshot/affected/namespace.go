@@ -90,6 +90,7 @@ func (f *finder) addSidecarGroupsFor(st *state.State, unit *intent.Object) {
 	}
 	switch spec := unit.Spec.(type) {
 	case *intent.ServiceSpec:
+		add(st.Namespace(unit.Path), func() []intent.Path { return st.ClustersOfApp(unit.Path.Group(), spec.App) }) // for its peers
 		for client := range st.List(intent.KindClient, unit.Path) {
 			for _, namespace := range st.ClientNamespaces(client) {
 				add(namespace, func() []intent.Path { return st.ClientClusters(client) })

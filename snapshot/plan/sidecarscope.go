@@ -29,6 +29,7 @@ func planSidecarScope(st *state.State, group, cluster *intent.Object, out *repor
 	}
 	s := sidecarHosts{state: st, namespace: namespace, cluster: cluster, hosts: []string{root + "/*"}} // the control plane
 	s.addServices()
+	s.addPeerServices()
 	s.addExternalServices()
 	scope := &SidecarScope{Hosts: s.hosts, Origins: origins}
 	for o := range st.ResourcesIn("networking.istio.io", "ServiceEntry", namespace) {
@@ -65,6 +66,20 @@ func (s *sidecarHosts) addServices() {
 		if in := client.Path.Service(); !seen[in] {
 			seen[in] = true
 			s.addService(s.state.Get(in))
+		}
+	}
+}
+
+// addPeerServices adds the Kubernetes names of the namespace's services whose pods may call each other.
+// A proxy sends plain text to a host that it does not know, and the peer would refuse that.
+func (s *sidecarHosts) addPeerServices() {
+	for _, group := range s.state.GroupsInNamespace(s.namespace, s.cluster.Path) {
+		for svc := range s.state.List(intent.KindService, group.Path) {
+			spec := svc.ServiceSpec()
+			isProtectedHere := spec.HasSidecar() && intent.RestrictsCallers(svc) && s.state.IsAppOnCluster(group.Path, spec.App, s.cluster)
+			if isProtectedHere && PeerAccessOf(s.state, svc).IsAllowed {
+				s.add(s.namespace, spec.ServiceName+"."+s.namespace+".svc."+s.cluster.ClusterSpec().ClusterDomain)
+			}
 		}
 	}
 }

@@ -81,7 +81,8 @@ func TestBoutique(t *testing.T) {
 			for _, path := range paths {
 				c := callCase{from, fmt.Sprintf("POST %s://%s${DOMAIN}:%d%s", scheme, s.ServiceName, s.Port, path), anyRejection}
 				if from.App == s.App {
-					c.want = 200 // The pods of an app may call each other.
+					// The pods of an app may call each other. The global name exists only where there are clients.
+					c.call, c.want = strings.Replace(c.call, "${DOMAIN}", ".${NS}.svc.cluster.local", 1), 200
 				} else if isClient {
 					if c.want = 403; allowed == nil || slices.Contains(allowed, path) {
 						c.want = 200
