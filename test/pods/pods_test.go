@@ -1,8 +1,13 @@
 package pods
 
 import (
+	"flag"
 	"os"
+	"slices"
+	"strings"
 	"testing"
+
+	"github.com/meshwright/meshwright/internal/doctest"
 )
 
 func TestMain(m *testing.M) { os.Exit(Main(m)) }
@@ -67,4 +72,20 @@ func TestPods(t *testing.T) {
 			return
 		}
 	}
+}
+
+// readBlocks returns the test's blocks of the documentation. A run of all stages fails if it omits a block.
+func readBlocks(t *testing.T) (blocks []*doctest.Block) {
+	isPartial := testing.Short() || strings.Contains(flag.Lookup("test.run").Value.String()+flag.Lookup("test.skip").Value.String(), "/")
+	for _, page := range []string{
+		"docs/tasks/deployment.md", "docs/tasks/cluster.md", "docs/integrations/installer.md",
+		"docs/tasks/import.md", "docs/integrations/gitops.md", "docs/tasks/troubleshooting.md",
+	} {
+		if isPartial {
+			blocks = append(blocks, doctest.ReadPage(t, page).Blocks...)
+		} else {
+			blocks = append(blocks, doctest.Blocks(t, page)...)
+		}
+	}
+	return slices.DeleteFunc(blocks, func(b *doctest.Block) bool { return b.RunBy != t.Name() })
 }
