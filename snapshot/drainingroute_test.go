@@ -463,3 +463,24 @@ func checkRetainedObjects(rt *rapid.T, snap, plain *Snapshot) {
 		}
 	}
 }
+
+// Two servers of a draining route are not equal if only one of them is among its callers: only the other needs a gateway.
+func TestDrainingRouteKeepsTheGatewayForAServerThatCalls(t *testing.T) {
+	o := drainingRouteOps{t}
+	m := o.fleet(0, 1, 2, 3)
+	for _, servers := range [][]int{{2}, {3}, {2, 3}} {
+		o.run(m, rules.Command{Kind: rules.Transact, Ops: []intent.Op{o.place(servers, []int{1, 2})}})
+	}
+	o.run(m, rules.Command{Kind: rules.Transact, Ops: []intent.Op{o.place([]int{2, 3}, []int{2, 3})}})
+	// Only the last route is left, so no other tells the two clusters apart.
+	for _, route := range slices.Collect(m.State().List(intent.KindDrainingRoute, "")) {
+		if len(route.DrainingRouteSpec().Callers) == 0 {
+			m.MustApply(t, fleettest.RemoveOp(route.Path))
+		}
+	}
+	cache := newBuiltCache(m)
+	got := [][]string{serverNames(cache.Snapshot(fleettest.ClusterPath(2))), serverNames(cache.Snapshot(fleettest.ClusterPath(3)))}
+	if diff := cmp.Diff([][]string{nil, {"svc0", "svc0/v1"}}, got); diff != "" {
+		t.Errorf("server names on clusters 2 and 3 (-want +got):\n%s", diff)
+	}
+}

@@ -262,6 +262,7 @@ func serviceIntentClasses(st *state.State, svc *intent.Object, parts Parts) Clas
 		placements.addConflicts(st, in)
 		for _, o := range st.DrainingRoutes(in) {
 			placements.add(o.DrainingRouteSpec().Servers)
+			placements.add(o.DrainingRouteSpec().Callers)
 		}
 		services = append(services, s)
 	}
