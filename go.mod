@@ -1,6 +1,6 @@
 module github.com/meshwright/meshwright
 
-go 1.26.0
+go 1.26.5
 
 require (
 	filippo.io/age v1.3.1
@@ -8,6 +8,7 @@ require (
 	github.com/aymanbagabas/go-udiff v0.3.1
 	github.com/cenkalti/backoff/v5 v5.0.3
 	github.com/coreos/go-systemd/v22 v22.7.0
+	github.com/d2lang/dagro v0.4.1
 	github.com/envoyproxy/go-control-plane/envoy v1.37.1-0.20260731231718-6c0b035a1609
 	github.com/evanphx/json-patch/v5 v5.9.11
 	github.com/fxamacker/cbor/v2 v2.9.1

@@ -24,11 +24,18 @@ func getTraffic(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
+	wantsDrawing, err := r.BoolParameter("drawing")
+	if err != nil {
+		return nil, err
+	}
 	q := traffic.Query{Path: r.pathParameter(), Cluster: cluster, CanSee: r.CanSee}
 	st, note := r.trafficSource(cluster)
 	graph, err := traffic.NewGraph(r.Context, st, q)
 	if err == nil {
-		graph.Columns, graph.Note = diagram.Columns(graph), note
+		graph.Note = note
+		if wantsDrawing {
+			graph.Drawing, _ = diagram.Draw(graph) // a graph that is too large to draw is still useful as a list
+		}
 	}
 	return trafficResponse(graph, err)
 }

@@ -22,7 +22,6 @@ func TestTraffic(t *testing.T) {
 	s.visit("edge-1", "edge-2")
 	web, basket := groupPath+"/apps/web", groupPath+"/apps/basket"
 	want := parse(t, `{
-		"columns": [["`+web+`"],["`+basket+`"]],
 		"nodes": [
 			{"id":"`+basket+`","kind":"app","name":"basket","group":"`+groupPath+`","clusters":["acme/edge-1"]},
 			{"id":"`+web+`","kind":"app","name":"web","group":"`+groupPath+`","clusters":["acme/edge-2"]}],
@@ -35,6 +34,7 @@ func TestTraffic(t *testing.T) {
 		diff(t, "GET /v2/traffic"+query, want, s.must(200, "GET", "/v2/traffic"+query, "").decoded(t))
 	}
 	diff(t, "another project", parse(t, `{"nodes":[],"calls":[]}`), s.must(200, "GET", "/v2/traffic?path=/v2/projects/bank", "").decoded(t))
+	diff(t, "the root of the drawing", "svg", s.must(200, "GET", "/v2/traffic?drawing=true", "").member(t, "drawing").(map[string]any)["name"])
 	s.must(400, "GET", "/v2/traffic?cluster=edge-1", "")
 	s.must(404, "GET", "/v2/traffic?cluster=acme/edge-9", "")
 

@@ -1,6 +1,6 @@
 module github.com/meshwright/meshwright/test
 
-go 1.26.0
+go 1.26.5
 
 tool (
 	istio.io/istio/pilot/cmd/pilot-agent

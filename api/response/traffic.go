@@ -13,9 +13,17 @@ type Traffic struct {
 	// Note says which configuration the graph shows, if a cluster has not confirmed the current one.
 	Note string `json:"note,omitempty"`
 
-	// Columns is a layout for a drawing: the ids of the nodes from left to right, and from top to
-	// bottom. It is empty if the graph is too large to draw.
-	Columns [][]string `json:"columns,omitempty"`
+	// Drawing is set only on request, and only if the graph is small enough to draw.
+	Drawing *SVGElement `json:"drawing,omitempty"`
+}
+
+// SVGElement is an element of an SVG drawing. The web console builds its DOM from these, because
+// its content security policy forbids parsing markup.
+type SVGElement struct {
+	Name       string            `json:"name"`
+	Attributes map[string]string `json:"attributes,omitempty"`
+	Text       string            `json:"text,omitempty"`
+	Children   []SVGElement      `json:"children,omitempty"`
 }
 
 // NodeKind is the kind of a caller or service.

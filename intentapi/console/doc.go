@@ -1,11 +1,11 @@
-// Package console serves the web console: static files that speak to the REST API of the
-// same server.
+// Package console serves the web console: static files that call the REST API of the node that
+// serves them.
 //
-// The files are ES modules and style sheets as browsers take them, so there is no build step.
-// They use no code from elsewhere. In static, main.js chooses the page for a URL, each page
-// has a module of its own, and api.js and fleetstate.js speak to the server.
+// The files are plain ES modules and style sheets, with no build step and no third-party code. In
+// static/assets, main.js routes each URL to a page, each page has its own module, and api.js and
+// fleetstate.js communicate with the node.
 //
-// A page has only the permissions that the REST API gives its user. Requests carry the token of the
-// browser tab, or the browser's client certificate. signin.js gets the token by a redirect to the
-// server's OIDC provider. Only if the server has none, the user pastes a token.
+// The console has only the permissions that the REST API grants to its user. Requests are
+// authenticated with the browser tab's token or the browser's client certificate. signin.js obtains
+// the token by redirecting to the hub's OIDC provider. If the hub has no provider, the user pastes a token.
 package console

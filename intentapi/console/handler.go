@@ -20,7 +20,7 @@ var static embed.FS
 // Path is where the console is served.
 const Path = "/ui/"
 
-// contentTypes are the media types of the files. The machine's own table may lack some.
+// contentTypes maps file extensions to media types. The system's MIME table may be incomplete.
 var contentTypes = map[string]string{
 	".css":  "text/css; charset=utf-8",
 	".html": "text/html; charset=utf-8",
@@ -28,8 +28,8 @@ var contentTypes = map[string]string{
 	".svg":  "image/svg+xml",
 }
 
-// contentSecurityPolicy allows only resources of this server, and requests to the origin of
-// the issuer, if there is one. A script can't turn text into markup or code.
+// contentSecurityPolicy allows only resources from this node, and requests to the issuer's origin
+// if issuer is set. It also prevents scripts from parsing text as markup or code.
 func contentSecurityPolicy(issuer string) string {
 	connect := "'self'"
 	if u, err := url.Parse(issuer); err == nil && u.Host != "" {
@@ -46,8 +46,8 @@ type file struct {
 	etag        string
 }
 
-// Handler serves the files below [Path], and redirects / there. Paths without a file get the
-// page, which shows the view of that path. issuer is the OIDC provider at which users sign in, or "".
+// Handler serves the files below [Path], and redirects / there. A path that matches no file
+// returns index.html, whose script renders the page for that path. issuer is the OIDC provider at which users sign in, or "".
 func Handler(issuer string) (http.Handler, error) {
 	policy := contentSecurityPolicy(issuer)
 	files := map[string]file{}
@@ -61,7 +61,7 @@ func Handler(issuer string) (http.Handler, error) {
 		}
 		contentType, ok := contentTypes[path.Ext(name)]
 		if !ok {
-			return fmt.Errorf("console: the media type of %s is not known: add it to contentTypes", name)
+			return fmt.Errorf("console: unknown media type for %s: add its extension to contentTypes", name)
 		}
 		hash := sha256.Sum256(content)
 		files[strings.TrimPrefix(name, "static/")] = file{content, contentType, `"` + hex.EncodeToString(hash[:16]) + `"`}
@@ -94,8 +94,8 @@ func Handler(issuer string) (http.Handler, error) {
 	}), nil
 }
 
-// serve answers with the file. Browsers ask each time whether it has changed: after an
-// upgrade, all files of a page are of the same release.
+// serve writes the file. Browsers must revalidate it on every use, so that a page never mixes
+// files from two releases after an upgrade.
 func (f file) serve(w http.ResponseWriter, r *http.Request) {
 	h := w.Header()
 	h.Set("Cache-Control", "no-cache")

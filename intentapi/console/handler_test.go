@@ -39,7 +39,7 @@ func TestHandler(t *testing.T) {
 		{"GET", "/", http.StatusFound, "text/html; charset=utf-8"},
 		{"GET", "/ui", http.StatusFound, "text/html; charset=utf-8"},
 		{"GET", "/ui/", http.StatusOK, "text/html; charset=utf-8"},
-		{"GET", "/ui/edges/acme/edge.js", http.StatusOK, "text/html; charset=utf-8"}, // the page of a cluster with this name
+		{"GET", "/ui/clusters/acme/cluster.js", http.StatusOK, "text/html; charset=utf-8"}, // the page for a cluster named acme/cluster.js
 		{"GET", "/ui/assets/main.js", http.StatusOK, "text/javascript; charset=utf-8"},
 		{"GET", "/ui/assets/none.js", http.StatusNotFound, "text/plain; charset=utf-8"},
 		{"POST", "/ui/", http.StatusMethodNotAllowed, "text/plain; charset=utf-8"},
@@ -59,7 +59,7 @@ func TestHandler(t *testing.T) {
 	}
 }
 
-// TestReferences checks that every file that a page or module names exists, and that nothing
+// TestReferences checks that every file that a page or module refers to exists, and that nothing
 // comes from another host.
 func TestReferences(t *testing.T) {
 	reference := regexp.MustCompile(`(?m)(?:^import .* from |import\(|href=|src=)["']([^"'$]+)["']`)
@@ -86,7 +86,7 @@ func TestReferences(t *testing.T) {
 				}
 				found++
 				if _, err := fs.Stat(static, target); err != nil {
-					t.Errorf("%s names %s: %v", name, m[1], err)
+					t.Errorf("%s refers to %s: %v", name, m[1], err)
 				}
 			}
 		}

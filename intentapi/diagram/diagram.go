@@ -1,5 +1,5 @@
-// Package diagram lays out the call graph, and draws it as SVG and in the languages of Graphviz
-// and Mermaid. The web console draws the graph itself, in the arrangement of [Columns].
+// Package diagram renders the call graph as SVG, Graphviz DOT or Mermaid. The web console and
+// the SVG file show the same drawing, which [Draw] lays out with dagro, a Go port of dagre.
 package diagram
 
 import (
@@ -8,44 +8,46 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/snapshot/traffic"
 )
 
-// diagram is the content of a picture, in any format.
+// diagram holds the boxes and arrows of a call graph, independent of the output format.
 type diagram struct {
 	boxes  []box
 	arrows []arrow
 }
 
-// box is an app, or callers or services outside the mesh.
+// box represents an app, a class of callers, or a host outside the mesh.
 type box struct {
+	id              string // of the graph's node
 	title, subtitle string
 	kind            response.NodeKind
 }
 
 // arrow leads from a caller to the app that it calls.
 type arrow struct {
-	from, to   int // places in boxes
+	from, to   int // indexes into diagram.boxes
 	lines      []string
-	gateways   []string // through which calls go
+	gateways   []string // one line for each gateway that the calls pass through
 	isPossible bool
 }
 
-// maxLines bounds the text at an arrow and in a box.
+// maxLines limits the lines of an arrow's label, not counting the gateways.
 const maxLines = 4
 
-// newDiagram makes a box of each node, and one arrow of all calls between two nodes.
+// newDiagram creates a box for each node, and merges all calls from one node to another into one arrow.
 func newDiagram(g *response.Traffic) *diagram {
 	d := &diagram{}
-	places := map[string]int{}
+	indexes := map[string]int{}
 	for _, n := range g.Nodes {
-		places[n.ID] = len(d.boxes)
+		indexes[n.ID] = len(d.boxes)
 		d.boxes = append(d.boxes, newBox(&n, g.ClusterGroups))
 	}
 	arrows := map[[2]int]int{}
 	for _, c := range g.Calls {
-		ends := [2]int{places[c.From], places[c.To]}
+		ends := [2]int{indexes[c.From], indexes[c.To]}
 		i, isKnown := arrows[ends]
 		if !isKnown {
 			i = len(d.arrows)
@@ -62,14 +64,14 @@ func newDiagram(g *response.Traffic) *diagram {
 }
 
 func newBox(n *response.TrafficNode, groups []response.ClusterGroup) box {
-	b := box{title: n.Name, kind: n.Kind}
+	b := box{id: n.ID, title: n.Name, kind: n.Kind}
 	switch n.Kind {
 	case response.NodeApp:
 		b.subtitle = n.Group.Name()
 		switch count := len(response.ExpandClusters(n.Clusters, groups)); count {
 		case 0:
-		case 1, 2:
-			b.subtitle += " on " + strings.Join(n.Clusters, ", ")
+		case 1:
+			b.subtitle += " on " + strings.TrimPrefix(n.Clusters[0], document.DefaultProvider+"/")
 		default:
 			b.subtitle += fmt.Sprintf(" on %d clusters", count)
 		}
@@ -85,15 +87,15 @@ func newBox(n *response.TrafficNode, groups []response.ClusterGroup) box {
 	return b
 }
 
-// add adds the permissions of a call, once for all clusters on which it is the same.
+// add appends a call's service and rules to the label. A rule that applies on several clusters is listed once.
 func (a *arrow) add(c *response.Call, from, to box) {
 	host, isByName := strings.CutPrefix(c.Host, response.AnyInstance)
 	service, _, _ := strings.Cut(host, ".")
-	if from.kind == response.NodeOutside { // they use another host
+	if from.kind == response.NodeOutside { // external callers use the service's external host name
 		service = c.Host
 	}
 	service = fmt.Sprintf("%s:%d", service, c.Port)
-	if to.kind == response.NodeHost { // the box has the host
+	if to.kind == response.NodeHost { // the box already shows the host
 		service = fmt.Sprintf("port %d", c.Port)
 	}
 	if _, account, _ := strings.Cut(c.Identity, "/"); account != "" && account != "*" && account != from.title {
@@ -129,7 +131,7 @@ func (a *arrow) add(c *response.Call, from, to box) {
 	a.lines = append(a.lines, lines...)
 }
 
-// limit leaves out lines in the middle, so that a picture stays readable.
+// limit truncates long lines and replaces excess lines with a count, so that the drawing stays readable.
 func limit(lines []string) []string {
 	var out []string
 	for i, line := range lines {
@@ -144,5 +146,5 @@ func limit(lines []string) []string {
 	return out
 }
 
-// maxWidth bounds a line, in characters.
+// maxWidth is the maximum number of characters in a line of a label.
 const maxWidth = 30

@@ -3,106 +3,130 @@ package diagram
 import (
 	"fmt"
 	"html"
+	"maps"
 	"math"
+	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/meshwright/meshwright/api/response"
 )
 
-const style = `text{font-family:system-ui,'Segoe UI','Liberation Sans',Helvetica,Arial,sans-serif;fill:#1c2733}
-.box{fill:#fff;stroke:#3b6ea5;stroke-width:1.5}.other{fill:#f3f5f7;stroke:#8795a3;stroke-dasharray:4 3}
-.title{font-size:15px;font-weight:600}.small{font-size:11.5px;fill:#52606d}
-.arrow{fill:none;stroke:#3b6ea5;stroke-width:1.6}.refused{stroke:#c0392b;stroke-dasharray:5 4}.label{fill:#fff}`
+// style is the style sheet of an SVG file. The web console styles the same classes in pages.css.
+const style = `.graph{background:#fff}text{font-family:system-ui,'Segoe UI','Liberation Sans',Helvetica,Arial,sans-serif;font-size:11.5px;fill:#52606d}
+.name{font-size:15px;font-weight:600;fill:#1c2733}.node rect{fill:#f3f5f7;stroke:#8795a3;stroke-width:1.5;stroke-dasharray:4 3}
+.node.app rect{fill:#fff;stroke:#3b6ea5;stroke-dasharray:none}.arrow rect{fill:#fff}.arrow path{fill:none;stroke:#3b6ea5;stroke-width:1.4}
+.arrow.refused path{stroke:#c0392b;stroke-dasharray:5 4}#tip{fill:#3b6ea5}#tip-refused{fill:#c0392b}`
 
-// The sizes of texts, in pixels. A viewer has its own fonts, so the widths leave room.
-const (
-	titleWidth, smallWidth = 8.8, 6.6 // of a character
-	lineHeight             = 15
-	margin                 = 24
-)
+// SVG returns the drawing of the call graph as an SVG file. It fails if the graph is too large.
+func SVG(g *response.Traffic) (string, error) {
+	root, err := Draw(g)
+	if err != nil {
+		return "", err
+	}
+	root.Attributes["xmlns"], root.Attributes["role"] = "http://www.w3.org/2000/svg", "img"
+	root.Children = slices.Insert(root.Children, 0, response.SVGElement{Name: "title", Text: "Call graph"}, response.SVGElement{Name: "style", Text: style})
 
-// SVG returns a picture.
-func SVG(g *response.Traffic) string {
-	d := newDiagram(g)
-	var boxes, texts []item
-	for _, b := range d.boxes {
-		width := max(titleWidth*float64(len([]rune(b.title))), smallWidth*float64(len([]rune(b.subtitle)))) + 28
-		boxes = append(boxes, item{width: max(width, 110), height: 52})
-	}
-	for _, a := range d.arrows {
-		width := 0.0
-		for _, line := range a.lines {
-			width = max(width, smallWidth*float64(len([]rune(line))))
-		}
-		texts = append(texts, item{width: width + 8, height: lineHeight*float64(len(a.lines)) + 4})
-	}
-	l, routes := newLayout(boxes, texts, d.arrows)
-	top, right, bottom := math.Inf(1), 0.0, math.Inf(-1)
-	for _, it := range l.items {
-		top, bottom, right = min(top, it.y-it.height/2), max(bottom, it.y+it.height/2), max(right, it.x+it.width/2)
-	}
-	if len(l.items) == 0 {
-		top, right, bottom = 0, 200, 20
-	}
 	var out strings.Builder
-	fmt.Fprintf(&out, "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"%.0f %.0f %.0f %.0f\" width=\"%.0f\" height=\"%.0f\" role=\"img\">\n",
-		-float64(margin), top-margin, right+2*margin, bottom-top+2*margin, right+2*margin, bottom-top+2*margin)
-	fmt.Fprintf(&out, "<title>Who may call whom</title>\n<style>%s</style>\n", style)
-	fmt.Fprintf(&out, "<rect x=\"%d\" y=\"%.0f\" width=\"100%%\" height=\"100%%\" fill=\"#fff\"/>\n", -margin, top-margin)
-	out.WriteString(`<defs><marker id="tip" viewBox="0 0 8 8" refX="7" refY="4" markerWidth="8" markerHeight="8" orient="auto"><path d="M0 0L8 4L0 8z" fill="#3b6ea5"/></marker></defs>` + "\n")
-	for i, a := range d.arrows {
-		class := "arrow"
-		if !a.isPossible {
-			class += " refused"
-		}
-		fmt.Fprintf(&out, "<path class=\"%s\" marker-end=\"url(#tip)\" d=\"%s\"/>\n", class, l.curve(routes[i]))
+	writeElement(&out, root)
+	return out.String(), nil
+}
+
+func writeElement(out *strings.Builder, e *response.SVGElement) {
+	out.WriteString("<" + e.Name)
+	for _, name := range slices.Sorted(maps.Keys(e.Attributes)) {
+		fmt.Fprintf(out, ` %s="%s"`, name, html.EscapeString(e.Attributes[name]))
 	}
+	out.WriteString(">" + html.EscapeString(e.Text))
+	for i := range e.Children {
+		writeElement(out, &e.Children[i])
+	}
+	out.WriteString("</" + e.Name + ">\n")
+}
+
+type attributes = map[string]string
+
+// Draw returns the drawing of the call graph as a tree of SVG elements without styles. It fails if
+// the graph is too large.
+func Draw(g *response.Traffic) (*response.SVGElement, error) {
+	d := newDiagram(g)
+	at, err := newGeometry(d)
+	if err != nil {
+		return nil, err
+	}
+
+	children := []response.SVGElement{{Name: "defs", Children: []response.SVGElement{drawTip("tip"), drawTip("tip-refused")}}}
 	for i, a := range d.arrows {
-		at := l.items[routes[i][1]]
-		fmt.Fprintf(&out, "<rect class=\"label\" x=\"%.1f\" y=\"%.1f\" width=\"%.1f\" height=\"%.1f\"/>\n", at.x-at.width/2, at.y-at.height/2, at.width, at.height)
-		for n, line := range a.lines {
-			writeText(&out, "small", at.x, at.y-at.height/2+lineHeight*float64(n+1)-2, line)
-		}
+		arrow := drawArrow(a, at.routes[i], at.labels[i])
+		arrow.Attributes["data-from"], arrow.Attributes["data-to"] = d.boxes[a.from].id, d.boxes[a.to].id
+		children = append(children, arrow)
 	}
 	for i, b := range d.boxes {
-		at, class := l.items[i], "box"
-		if b.kind != response.NodeApp {
-			class += " other"
-		}
-		fmt.Fprintf(&out, "<rect class=\"%s\" rx=\"8\" x=\"%.1f\" y=\"%.1f\" width=\"%.1f\" height=\"%.1f\"/>\n", class, at.x-at.width/2, at.y-at.height/2, at.width, at.height)
-		writeText(&out, "title", at.x, at.y-3, b.title)
-		writeText(&out, "small", at.x, at.y+15, b.subtitle)
+		children = append(children, drawBox(b, at.boxes[i]))
 	}
-	out.WriteString("</svg>\n")
-	return out.String()
+	width, height := number(at.width), number(at.height)
+	return &response.SVGElement{
+		Name:       "svg",
+		Attributes: attributes{"class": "graph", "viewBox": "0 0 " + width + " " + height, "width": width, "height": height, "text-anchor": "middle"},
+		Children:   children,
+	}, nil
 }
 
-func writeText(out *strings.Builder, class string, x, y float64, text string) {
-	fmt.Fprintf(out, "<text class=\"%s\" text-anchor=\"middle\" x=\"%.1f\" y=\"%.1f\">%s</text>\n", class, x, y, html.EscapeString(text))
+// drawTip defines an arrowhead.
+func drawTip(id string) response.SVGElement {
+	return response.SVGElement{
+		Name:       "marker",
+		Attributes: attributes{"id": id, "viewBox": "0 0 8 8", "refX": "7", "refY": "4", "markerWidth": "6", "markerHeight": "6", "orient": "auto"},
+		Children:   []response.SVGElement{{Name: "path", Attributes: attributes{"d": "M0 0L8 4L0 8z"}}},
+	}
 }
 
-// curve returns the path of an arrow through some items, from the side of the first to that of the last.
-func (l *layout) curve(route []int) string {
+func drawArrow(a arrow, route []point, label rect) response.SVGElement {
+	class, tip := "arrow", "url(#tip)"
+	if !a.isPossible {
+		class, tip = "arrow refused", "url(#tip-refused)"
+	}
+	children := []response.SVGElement{{Name: "path", Attributes: attributes{"d": pathData(route), "marker-end": tip}}, drawRect(label)}
+	for i, line := range a.lines {
+		children = append(children, drawText("small", label.X, label.Y-label.Height/2+float64(lineHeight*(i+1)-2), line))
+	}
+	return response.SVGElement{Name: "g", Attributes: attributes{"class": class}, Children: children}
+}
+
+func drawBox(b box, at rect) response.SVGElement {
+	return response.SVGElement{
+		Name:       "g",
+		Attributes: attributes{"class": "node " + string(b.kind), "data-id": b.id},
+		Children:   []response.SVGElement{drawRect(at), drawText("name", at.X, at.Y-3, b.title), drawText("small", at.X, at.Y+15, b.subtitle)},
+	}
+}
+
+func drawRect(r rect) response.SVGElement {
+	return response.SVGElement{Name: "rect", Attributes: attributes{
+		"x": number(r.X - r.Width/2), "y": number(r.Y - r.Height/2), "width": number(r.Width), "height": number(r.Height), "rx": "6",
+	}}
+}
+
+func drawText(class string, x, y float64, text string) response.SVGElement {
+	return response.SVGElement{Name: "text", Attributes: attributes{"class": class, "x": number(x), "y": number(y)}, Text: text}
+}
+
+// pathData connects the points of a route. A step that is neither horizontal nor vertical becomes
+// an S-curve, which stays within the rectangle that its two points span.
+func pathData(route []point) string {
 	var out strings.Builder
-	direction := 1.0
-	if first, next := l.items[route[0]], l.items[route[1]]; next.x < first.x {
-		direction = -1
-	}
-	at := l.items[route[0]]
-	x, y := at.x+direction*at.width/2, at.y
-	fmt.Fprintf(&out, "M%.1f %.1f", x, y)
-	for n, i := range route[1:] {
-		it := l.items[i]
-		if it.x < x && direction > 0 && n == len(route)-2 { // back to the same column
-			fmt.Fprintf(&out, "C%.1f %.1f %.1f %.1f %.1f %.1f", x+columnGap, y, x+columnGap, it.y, it.x+it.width/2, it.y+8)
-			break
+	fmt.Fprintf(&out, "M%s %s", number(route[0].X), number(route[0].Y))
+	for i, to := range route[1:] {
+		from := route[i]
+		if from.X == to.X || from.Y == to.Y {
+			fmt.Fprintf(&out, "L%s %s", number(to.X), number(to.Y))
+			continue
 		}
-		left, right := it.x-direction*it.width/2, it.x+direction*it.width/2
-		bend := (left - x) / 2
-		fmt.Fprintf(&out, "C%.1f %.1f %.1f %.1f %.1f %.1f", x+bend, y, left-bend, it.y, left, it.y)
-		if x, y = right, it.y; n < len(route)-2 {
-			fmt.Fprintf(&out, "L%.1f %.1f", x, y)
-		}
+		middle := number((from.X + to.X) / 2)
+		fmt.Fprintf(&out, "C%s %s %s %s %s %s", middle, number(from.Y), middle, number(to.Y), number(to.X), number(to.Y))
 	}
 	return out.String()
 }
+
+// number formats a coordinate with at most one decimal.
+func number(x float64) string { return strconv.FormatFloat(math.Round(x*10)/10, 'f', -1, 64) }

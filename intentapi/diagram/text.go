@@ -7,7 +7,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 )
 
-// DOT returns a graph in the language of Graphviz.
+// DOT returns the call graph in Graphviz's DOT language.
 func DOT(g *response.Traffic) string {
 	d := newDiagram(g)
 	var out strings.Builder
@@ -30,7 +30,7 @@ func DOT(g *response.Traffic) string {
 	return out.String()
 }
 
-// Mermaid returns a graph in the language of Mermaid, which Markdown pages of many forges draw.
+// Mermaid returns the call graph as a Mermaid flowchart, which GitHub and GitLab render in Markdown.
 func Mermaid(g *response.Traffic) string {
 	d := newDiagram(g)
 	var out strings.Builder

@@ -364,6 +364,11 @@ components:
       in: query
       description: 'Only calls from this cluster, provider/cluster, and those that it answers as long as no instance fails. They follow from the last revision that it has confirmed.'
       schema: { type: string }
+    trafficDrawing:
+      name: drawing
+      in: query
+      description: 'Include the drawing that the web console shows.'
+      schema: { type: boolean }
     callClient:
       name: client
       in: query
@@ -2682,10 +2687,9 @@ components:
         nodes: { type: array, items: { $ref: '#/components/schemas/TrafficNode' } }
         note: { type: string, description: 'Which configuration the graph shows. It is missing if the clusters have confirmed the current one.' }
         clusterGroups: { $ref: '#/components/schemas/ClusterGroups' }
-        columns:
-          type: array
-          description: 'A layout for a drawing: the ids of the nodes from left to right, and from top to bottom. A graph with more than 200 nodes has none.'
-          items: { type: array, items: { type: string } }
+        drawing:
+          type: object
+          description: 'The root element of the SVG drawing. Each element has a name, and may have attributes, text and children. It is present only with drawing=true, and only if the graph is small enough to draw.'
         calls:
           type: array
           items:

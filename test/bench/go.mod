@@ -1,6 +1,6 @@
 module github.com/meshwright/meshwright/test/bench
 
-go 1.26.0
+go 1.26.5
 
 require (
 	github.com/envoyproxy/go-control-plane v0.14.0
@@ -22,6 +22,7 @@ require (
 	codeberg.org/go-pdf/fpdf v0.11.1 // indirect
 	git.sr.ht/~sbinet/gg v0.7.0 // indirect
 	github.com/ajstarks/svgo v0.0.0-20211024235047-1546f124cd8b // indirect
+	github.com/d2lang/dagro v0.4.1 // indirect
 	github.com/dustin/go-humanize v1.0.1 // indirect
 	github.com/envoyproxy/go-control-plane/ratelimit v0.1.0 // indirect
 	github.com/gogo/protobuf v1.3.2 // indirect

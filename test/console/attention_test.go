@@ -15,13 +15,13 @@ import (
 	"github.com/meshwright/meshwright/test/meshwright"
 )
 
-// TestGenerationProblems checks that a cluster needs attention when it has acknowledged all that it
-// was sent, and much could not be generated.
+// TestGenerationProblems checks that a cluster needs attention if some of its objects could not be
+// generated, even though it has acknowledged everything that it received.
 func TestGenerationProblems(t *testing.T) {
 	node := startExample(t)
 	p := newPage(t, browser(t), 1400, 900)
 	p.open(node.URL())
-	p.see("All 2 edges are in sync")
+	p.see("All 2 clusters are in sync")
 
 	// The frontend on shop-2 calls 600 services on a cluster that has no gateway for such calls.
 	var documents strings.Builder
@@ -31,7 +31,7 @@ func TestGenerationProblems(t *testing.T) {
 	}
 	node.Put(t, "/v2/cluster-providers/edge/clusters/shop-1", "{metadata: {name: shop-1}, spec: {network: shop-1, authorities: [shop-1.edge.example]}}")
 	node.Run(t, documents.String(), "apply", "-f", "-")
-	p.see("2 of 2 edges need attention")
+	p.see("2 of 2 clusters need attention")
 	p.see("2 have generation problems")
 	p.see("it has 600 generation problems")
 	p.checkAccessibility("fleet with problems")
@@ -40,38 +40,38 @@ func TestGenerationProblems(t *testing.T) {
 	if status := node.Run(t, "", "status"); !strings.Contains(status, "edge/shop-2       Incomplete") {
 		t.Errorf("the status of the fleet is\n%s", status)
 	}
-	p.click("edge/shop-2")
-	p.see("An intent could not be carried out")
+	p.click("shop-2")
+	p.see("Configuration could not be generated for an intent")
 	p.see("Incomplete")
 }
 
-// TestUnverifiedEdge checks that an agent without an istiod needs attention, and that no page calls
-// its objects accepted.
-func TestUnverifiedEdge(t *testing.T) {
+// TestUnverifiedCluster checks that an agent without an istiod needs attention, and that no page shows
+// its objects as in sync.
+func TestUnverifiedCluster(t *testing.T) {
 	authority := accesstest.NewCA(t)
 	cert, key := authority.ServerFiles()
 	node := meshwright.Start(t, "--xds-cert", cert, "--xds-key", key)
 	node.Run(t, "", "apply", "-f", filepath.Join("..", "..", "deploy", "example", "fleet.yaml"))
-	connectEdge(t, node.XDSAddr(1), "shop-2.edge.example")
+	connectCluster(t, node.XDSAddr(1), "shop-2.edge.example")
 	meshwright.NewAgent(t, "--hub", node.TLSAddr(), "--join-token", node.JoinToken(t, "edge/shop-1")).Launch(t)
 
 	p := newPage(t, browser(t), 1400, 900)
 	p.open(node.URL())
 	p.see("1 is unverified")
 	p.see("no istiod is connected to the agent")
-	p.checkAccessibility("fleet with an unverified edge")
-	p.click("edge/shop-1")
+	p.checkAccessibility("fleet with an unverified cluster")
+	p.click("shop-1")
 	p.see("No istiod is connected to the agent")
 	p.do("only unverified kinds", "document.querySelector('td .badge.Unverified') && !document.querySelector('main .badge.InSync') && document.body", "")
 	p.setColors("dark")
-	p.checkAccessibility("an unverified edge in the dark")
+	p.checkAccessibility("an unverified cluster in the dark")
 	p.open(node.URL() + "/ui/service?path=" + catalog)
 	p.see("Unverified")
 }
 
-// TestDegradedEdge checks that an edge needs attention if its istiod has the configuration, and
+// TestDegradedCluster checks that a cluster needs attention if its istiod is in sync but has
 // a setting that makes calls fail.
-func TestDegradedEdge(t *testing.T) {
+func TestDegradedCluster(t *testing.T) {
 	authority := accesstest.NewCA(t)
 	cert, key := authority.ServerFiles()
 	node := meshwright.Start(t, "--xds-cert", cert, "--xds-key", key)
@@ -86,13 +86,13 @@ func TestDegradedEdge(t *testing.T) {
 	p.open(node.URL())
 	p.see("1 is degraded")
 	p.see("DNS capture is off")
-	p.checkAccessibility("fleet with a degraded edge")
-	p.click("edge/shop-1")
+	p.checkAccessibility("fleet with a degraded cluster")
+	p.click("shop-1")
 	p.see("DNS capture is off")
 	p.see("Then restart the pods.")
 	p.see("Unknown: Facts")
 	p.setColors("dark")
-	p.checkAccessibility("a degraded edge in the dark")
+	p.checkAccessibility("a degraded cluster in the dark")
 	p.do("both conditions", "document.querySelector('h1 .InSync + .Degraded')", "")
 	p.open(node.URL() + "/ui/service?path=" + catalog)
 	p.see("Error: DNSCapture")
@@ -100,30 +100,30 @@ func TestDegradedEdge(t *testing.T) {
 	p.checkAccessibility("a degraded service")
 }
 
-func TestQuarantinedEdge(t *testing.T) {
+func TestQuarantinedCluster(t *testing.T) {
 	node := meshwright.Start(t)
 	node.Run(t, "", "apply", "-f", filepath.Join("..", "..", "deploy", "example", "fleet.yaml"))
 	p := newPage(t, browser(t), 1400, 900)
 	p.open(node.URL())
-	p.see("2 were never seen")
+	p.see("2 have never connected")
 	node.Run(t, "", "cluster", "quarantine", "edge/shop-1")
 	p.see("1 is quarantined")
-	p.checkAccessibility("fleet with a quarantined edge")
-	p.click("edge/shop-1")
+	p.checkAccessibility("fleet with a quarantined cluster")
+	p.click("shop-1")
 	p.see("An admin shut it out at")
 	p.setColors("dark")
-	p.checkAccessibility("a quarantined edge in the dark")
+	p.checkAccessibility("a quarantined cluster in the dark")
 }
 
-// TestDeletionOnOfflineEdge deletes a client while the service's edge is away. The pages have to show that
-// the edge still has it, until it returns.
-func TestDeletionOnOfflineEdge(t *testing.T) {
+// TestDeletionOnOfflineCluster deletes a client while the service's cluster is disconnected. The pages
+// must show that the client is still in effect until the cluster reconnects.
+func TestDeletionOnOfflineCluster(t *testing.T) {
 	node := meshwright.Start(t)
 	node.Run(t, "", "apply", "-f", filepath.Join("..", "..", "deploy", "example", "fleet.yaml"))
-	connectEdge(t, node.XDSAddr(1), "shop-2.edge.example")
-	disconnect := connectEdge(t, node.XDSAddr(1), "shop-1.edge.example")
+	connectCluster(t, node.XDSAddr(1), "shop-2.edge.example")
+	disconnect := connectCluster(t, node.XDSAddr(1), "shop-1.edge.example")
 	node.Run(t, "", "wait", "--for=in-sync", catalog)
-	wait.Until(t, "the edge to confirm its whole configuration", func() error {
+	wait.Until(t, "the cluster to acknowledge its whole configuration", func() error {
 		var status response.ClusterStatus
 		if node.Get(t, "/v2/status/clusters/edge/shop-1", &status); status.Pending != nil || status.Lag.Types > 0 {
 			return fmt.Errorf("it is %s", status.Sync.State)
@@ -138,26 +138,26 @@ func TestDeletionOnOfflineEdge(t *testing.T) {
 	p.see("is still in force on these clusters")
 	p.see("the cluster is disconnected")
 	p.checkAccessibility("a deletion")
-	wait.Until(t, "the store to have the edge's confirmation", func() error {
+	wait.Until(t, "the store to record the cluster's acknowledgment", func() error {
 		var status response.ClusterStatus
 		if node.Get(t, "/v2/status/clusters/edge/shop-1", &status); status.Pending == nil || status.Pending.ConfirmedRevision == 0 {
 			return fmt.Errorf("its pending changes are %+v", status.Pending)
 		}
 		return nil
 	})
-	p.click("edge/shop-1")
-	p.see("the last one that the edge has confirmed")
+	p.click("shop-1")
+	p.see("the last one that the cluster has acknowledged")
 	p.see("Pending changes")
 	p.see("can no longer call catalog.shop.mesh.internal:8080")
-	p.do("an object that only the edge has", "[...document.querySelectorAll('.objects summary')].find((e) => e.textContent.includes('frontend-allow'))", "")
-	p.checkAccessibility("an edge that is behind")
-	p.open(node.URL() + "/ui/services?cluster=edge/shop-1")
+	p.do("an object that only the cluster has", "[...document.querySelectorAll('.objects summary')].find((e) => e.textContent.includes('frontend-allow'))", "")
+	p.checkAccessibility("a cluster that is behind")
+	p.open(node.URL() + "/ui/graph?cluster=shop-1")
 	p.see("the last one that edge/shop-1 has confirmed")
-	p.see("frontend calls catalog.shop.mesh.internal:8080")
+	p.seeAllowedCall("frontend → catalog.shop.mesh.internal:8080")
 
 	p.click("Activity")
-	p.click("client frontend")
+	p.do("the deleted client", "[...document.querySelectorAll('a')].find((e) => e.textContent === 'client frontend')", "e.click()")
 	p.see("is still in force on these clusters")
-	connectEdge(t, node.XDSAddr(1), "shop-1.edge.example")
+	connectCluster(t, node.XDSAddr(1), "shop-1.edge.example")
 	p.see("is in force on no registered cluster")
 }

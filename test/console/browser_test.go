@@ -53,7 +53,7 @@ type page struct {
 	wrong   []string
 }
 
-// newPage opens a tab with the size of a window.
+// newPage opens a tab with the given viewport size.
 func newPage(t testing.TB, browser context.Context, width, height int64) *page {
 	t.Helper()
 	ctx, cancel := chromedp.NewContext(browser)
@@ -82,7 +82,7 @@ func newPage(t testing.TB, browser context.Context, width, height int64) *page {
 	return p
 }
 
-// collect keeps the error messages.
+// collect records the non-empty messages that describe returns for an event. They fail the test when the page closes.
 func collect[E any](p *page, event cdp.Event[E], describe func(E) string) {
 	events := chromedp.Events(p.ctx, event)
 	p.running.Go(func() {
@@ -99,7 +99,7 @@ func collect[E any](p *page, event cdp.Event[E], describe func(E) string) {
 	})
 }
 
-// call returns an action that calls a command of the browser.
+// call returns an action that sends a DevTools command to the browser.
 func call[P, R any](command cdp.Command[P, R], parameters P) chromedp.Action[chromedp.Void] {
 	return chromedp.Func(func(ctx context.Context, tab *chromedp.Target) error {
 		_, err := cdp.Call(ctx, tab, command, parameters)
@@ -139,15 +139,15 @@ func (p *page) see(text string) {
 	wait.ForText(p.t, wait.Limit, text, p.text)
 }
 
-// js writes a string as JavaScript.
+// js returns text as a JavaScript string literal.
 func js(text string) string {
 	quoted, _ := json.Marshal(text) // can't fail
 	return string(quoted)
 }
 
-var errMissing = errors.New("there is no such element")
+var errMissing = errors.New("element not found")
 
-// do waits for an element that an expression finds, and does something with it.
+// do waits until the expression find returns an element, and then runs the statement then with the element as e.
 func (p *page) do(what, find, then string) {
 	p.t.Helper()
 	wait.Until(p.t, what, func() error {
@@ -159,20 +159,20 @@ func (p *page) do(what, find, then string) {
 	})
 }
 
-// click clicks the link, button or summary that has a text.
+// click clicks the link, button or summary that contains text.
 func (p *page) click(text string) {
 	p.t.Helper()
 	p.do("something to click: "+text, "[...document.querySelectorAll('a, button, summary')].find((e) => e.checkVisibility() && e.textContent.includes("+js(text)+"))", "e.click()")
 }
 
-// fill types a text into the field that has a label.
+// fill types text into the field whose label starts with label.
 func (p *page) fill(label, text string) {
 	p.t.Helper()
 	p.do("a field "+label, "[...document.querySelectorAll('input, textarea, select')].find((e) => e.checkVisibility() && (e.getAttribute('aria-label') ?? e.labels[0]?.textContent.trim() ?? '').startsWith("+js(label)+"))",
 		"e.value = "+js(text)+"; e.dispatchEvent(new Event('input', { bubbles: true })); e.dispatchEvent(new Event('change', { bubbles: true }))")
 }
 
-// setColors chooses the light or the dark mode.
+// setColors selects the light or dark color scheme.
 func (p *page) setColors(scheme string) {
 	p.t.Helper()
 	p.run(call(emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{

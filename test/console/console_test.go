@@ -18,50 +18,53 @@ import (
 
 const catalog = "/v2/projects/shop/composite-apps/default/v1/deployment-intent-groups/prod/traffic-group-intents/default/inbound-intents/catalog"
 
-// startExample starts a node with the example fleet and its two edges.
+// startExample starts a node with the example fleet and its two clusters.
 func startExample(t testing.TB) *meshwright.Node {
 	t.Helper()
 	node := meshwright.Start(t)
 	node.Run(t, "", "apply", "-f", filepath.Join("..", "..", "deploy", "example", "fleet.yaml"))
 	for _, name := range []string{"shop-1", "shop-2"} {
-		connectEdge(t, node.XDSAddr(1), name+".edge.example")
+		connectCluster(t, node.XDSAddr(1), name+".edge.example")
 	}
 	return node
 }
 
-// TestMendEdge takes the way of somebody who is on call: look, find the edge that refuses its
-// configuration, see why, mend the intent, and see the edge heal.
-func TestMendEdge(t *testing.T) {
+// TestFixCluster follows an on-call engineer, who finds the cluster that rejects its
+// configuration, reads why, fixes the intent, and sees the cluster recover.
+func TestFixCluster(t *testing.T) {
 	node := startExample(t)
 	p := newPage(t, browser(t), 1400, 900)
 	p.open(node.URL())
-	p.see("All 2 edges are in sync")
+	p.see("All 2 clusters are in sync")
 	p.checkAccessibility("fleet")
 
 	node.Put(t, catalog, fmt.Sprintf(`{metadata: {name: catalog}, spec: {app: catalog, appLabel: app=catalog, serviceName: catalog, port: %d, protocol: HTTP}}`, reservedPort))
-	p.see("1 of 2 edges needs attention")
+	p.see("1 of 2 clusters needs attention")
 	p.see("port 8666 is reserved on this cluster")
-	p.click("edge/shop-2")
+	p.click("shop-2")
 	p.see("Istiod rejects the current ServiceEntry objects")
-	p.checkAccessibility("edge")
+	p.checkAccessibility("cluster")
 	p.click("service catalog")
 	p.see("kind: Service")
 	node.Put(t, catalog, `{metadata: {name: catalog}, spec: {app: catalog, appLabel: app=catalog, serviceName: catalog, port: 8080, protocol: HTTP}}`)
 	p.see("In sync")
 	p.click("Fleet")
-	p.see("All 2 edges are in sync")
+	p.see("All 2 clusters are in sync")
 	p.click("Services")
-	p.see("frontend calls catalog.shop.mesh.internal:8080")
+	p.see("catalog.shop.mesh.internal")
 	p.checkAccessibility("services")
+	p.click("Graph")
+	p.seeAllowedCall("frontend → catalog.shop.mesh.internal:8080")
+	p.checkAccessibility("graph")
 	p.click("Activity")
-	p.see("changed the service catalog")
+	p.see("Changed the service catalog")
 	p.see("The store is healthy")
 	p.checkAccessibility("activity")
 	p.setColors("dark")
 	p.checkAccessibility("activity in the dark")
 }
 
-// TestClusterGroups opens the group that stands for equal edges in a rollout.
+// TestClusterGroups expands a group of equivalent clusters on a rollout's page.
 func TestClusterGroups(t *testing.T) {
 	node := startExample(t)
 	for i := range 4 {
@@ -74,11 +77,11 @@ func TestClusterGroups(t *testing.T) {
 	p.open(node.URL() + "/ui/rollouts/" + path.Base(rollout))
 	p.see("4 disconnected")
 	p.click("4 clusters with tier=kiosk: disconnected")
-	p.see("edge/kiosk-3")
+	p.see("kiosk-3")
 	p.checkAccessibility("a group of clusters")
 }
 
-// TestRollout rolls a change out, steers it, and looks at its effect on an edge.
+// TestRollout pauses, resumes and promotes a rollout, and checks its effect on a cluster.
 func TestRollout(t *testing.T) {
 	node := startExample(t)
 	p := newPage(t, browser(t), 1400, 900)
@@ -91,36 +94,36 @@ func TestRollout(t *testing.T) {
 	p.checkAccessibility("rollout")
 	p.click("Pause")
 	p.see("it waits to be resumed")
-	p.click("Go on")
+	p.click("Resume")
 	p.see("wave 1 soaks until")
 	p.click("Skip this wait")
 	p.see("Succeeded")
 	p.see("confirmed the change (evidence: acknowledgment)")
 
-	p.click("edge/shop-1")
-	p.click("Show the impact of losing this edge")
+	p.click("shop-1")
+	p.click("Show the impact of losing this cluster")
 	p.see("catalog.shop.mesh.internal runs nowhere else, and is lost")
 	p.do("the latest revision", "document.querySelector('.history summary')", "e.click()")
 	p.see(`"8081"`)
-	p.checkAccessibility("edge with its history")
+	p.checkAccessibility("cluster with its history")
 	p.click("Activity")
 	p.see("Rollout 2")
 }
 
-// TestNodeGoesAway checks that a page says when it does not show the present, and goes on
-// by itself when the node is back.
+// TestNodeGoesAway checks that a page warns that it is out of date while the node is down, and
+// recovers when the node restarts.
 func TestNodeGoesAway(t *testing.T) {
 	node := startExample(t)
 	p := newPage(t, browser(t), 1400, 900)
 	p.open(node.URL())
-	p.see("All 2 edges are in sync")
+	p.see("All 2 clusters are in sync")
 	node.Kill()
-	p.see("This server does not answer")
+	p.see("This node is not responding")
 	node.Launch(t)
 	node.WaitReady(t)
 	registerFleet(t, node, 1)
 	wait.Until(t, "the page to be current again", func() error {
-		if shown := p.text(); strings.Contains(shown, "does not answer") || !strings.Contains(shown, "1 of 3 edges") {
+		if shown := p.text(); strings.Contains(shown, "is not responding") || !strings.Contains(shown, "1 of 3 clusters") {
 			return fmt.Errorf("it shows %q", shown)
 		}
 		return nil
@@ -163,7 +166,7 @@ func TestRoles(t *testing.T) {
 			p.checkAccessibility("sign-in")
 			p.fill("Token", "wrong")
 			p.click("Sign in")
-			p.do("why the token is refused", "document.querySelector('.sign-in [role=alert]')", "")
+			p.do("why the token is rejected", "document.querySelector('.sign-in [role=alert]')", "")
 			p.fill("Token", issuer.Token(test.caller))
 			p.click("Sign in")
 			p.see(test.fleet)
@@ -174,7 +177,7 @@ func TestRoles(t *testing.T) {
 	}
 }
 
-// registerFleet registers many clusters in some regions.
+// registerFleet registers n shops, spread over six regions.
 func registerFleet(t testing.TB, node *meshwright.Node, n int) {
 	t.Helper()
 	regions := []string{"eu-north", "eu-west", "eu-south", "us-east", "us-west", "ap-south"}
@@ -192,23 +195,23 @@ func registerFleet(t testing.TB, node *meshwright.Node, n int) {
 	}
 }
 
-// TestLargeFleet checks that 5,000 edges need few elements, and that a change reaches the
-// page. The log says how long the page takes.
+// TestLargeFleet checks that 5,000 clusters need few DOM elements, and that a change reaches the
+// page. It logs the longest frame time.
 func TestLargeFleet(t *testing.T) {
 	node := meshwright.Start(t)
 	registerFleet(t, node, 5000)
 	p := newPage(t, browser(t), 1400, 900)
 	p.open(node.URL())
-	p.see("5,000 of 5,000 edges need attention")
+	p.see("5,000 of 5,000 clusters need attention")
 	elements, err := eval[int](p, "document.querySelectorAll('.rows .row').length")
 	if err != nil || elements == 0 || elements > 100 {
 		t.Errorf("the table has elements for %d rows, want 1 to 100: %v", elements, err)
 	}
-	connectEdge(t, node.XDSAddr(1), "shop-4711.edge.example")
-	p.see("4,999 of 5,000 edges need attention")
-	p.fill("Search edges", "shop-4711")
-	p.see("1 edge shown")
-	p.fill("Search edges", "")
+	connectCluster(t, node.XDSAddr(1), "shop-4711.edge.example")
+	p.see("4,999 of 5,000 clusters need attention")
+	p.fill("Search clusters", "shop-4711")
+	p.see("1 cluster shown")
+	p.fill("Search clusters", "")
 	milliseconds, err := eval[float64](p, `(async () => {
 		const table = document.querySelector('.virtual');
 		const frame = () => new Promise(requestAnimationFrame);
@@ -224,19 +227,19 @@ func TestLargeFleet(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Logf("the longest frame while scrolling through 5,000 edges took %.0f ms", milliseconds)
-	p.see("edge/shop-2500")
+	t.Logf("the longest frame while scrolling through 5,000 clusters took %.0f ms", milliseconds)
+	p.see("shop-2500")
 }
 
-// TestKeyboard opens an edge without a mouse.
+// TestKeyboard opens a cluster without a mouse.
 func TestKeyboard(t *testing.T) {
 	node := startExample(t)
 	p := newPage(t, browser(t), 1400, 900)
 	p.open(node.URL())
-	p.see("All 2 edges are in sync")
-	wait.Until(t, "the Tab key to reach the edge", func() error {
+	p.see("All 2 clusters are in sync")
+	wait.Until(t, "the Tab key to reach the cluster", func() error {
 		p.run(chromedp.KeyEvent(kb.Tab))
-		if focused, err := eval[string](p, "document.activeElement.textContent"); err != nil || focused != "edge/shop-1" {
+		if focused, err := eval[string](p, "document.activeElement.textContent"); err != nil || focused != "shop-1" {
 			return fmt.Errorf("it is at %q: %v", focused, err)
 		}
 		return nil
@@ -245,11 +248,11 @@ func TestKeyboard(t *testing.T) {
 	p.see("Delivery")
 }
 
-// reservedPort is a port that the edges of the tests refuse.
+// reservedPort is a port that the simulated clusters reject.
 const reservedPort = 8666
 
-// connectEdge connects the edge of a cluster, which the node knows by the authority.
-func connectEdge(t testing.TB, addr, authority string) (disconnect func()) {
+// connectCluster connects a simulated istiod. The node identifies its cluster by the :authority header.
+func connectCluster(t testing.TB, addr, authority string) (disconnect func()) {
 	e := &meshwright.Edge{Authority: authority, Addrs: []string{addr}, ReservedPort: reservedPort}
 	e.Connect(t)
 	return e.Disconnect

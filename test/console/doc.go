@@ -1,3 +1,3 @@
 // Package console tests the web console in a real browser, with real nodes. make test-console
-// runs the tests, and make screenshots takes the pictures of the documentation.
+// runs the tests, and make screenshots updates the screenshots in the documentation.
 package console

@@ -1,6 +1,9 @@
 package console
 
 import (
+	"fmt"
+	"net/http"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -9,31 +12,30 @@ import (
 	"github.com/meshwright/meshwright/test/meshwright"
 )
 
-// TestJoin adds a cluster, makes a shared token, and decides on two sites. Real agents use the
-// tokens that the page shows.
+// TestJoin adds a cluster, creates a shared token, approves one agent and denies another. Real
+// agents use the tokens that the page shows.
 func TestJoin(t *testing.T) {
 	cert, key := accesstest.NewCA(t).ServerFiles()
 	node := meshwright.Start(t, "--xds-cert", cert, "--xds-key", key)
 	p := newPage(t, browser(t), 1400, 900)
-	launch := func(pattern, site string) *meshwright.Agent {
-		token := strings.Replace(regexp.MustCompile(pattern+`/\w+:\w+`).FindString(p.text()), "${CLUSTER}", site, 1)
+	launch := func(pattern, cluster string) *meshwright.Agent {
+		token := strings.Replace(regexp.MustCompile(pattern+`/\w+:\w+`).FindString(p.text()), "${CLUSTER}", cluster, 1)
 		agent := meshwright.NewAgent(t, "--hub", node.TLSAddr(), "--join-token", token)
 		agent.Launch(t)
 		return agent
 	}
 	p.open(node.URL() + "/ui/join")
-	p.fill("Name", "edge/depot")
+	p.fill("Name", "depot")
 	p.fill("Trust domain", "no domain")
 	p.click("Add the cluster")
 	p.see("/spec/trustDomain")
 	p.fill("Trust domain", "")
 	p.fill("Labels", "tier=depot")
 	p.click("Add the cluster")
-	p.see("edge/depot is registered.")
+	p.see("depot is registered.")
 	launch("edge/depot", "").WaitReady(t)
 
-	p.fill("Provider", "edge")
-	p.fill("Site labels", "tier=shop")
+	p.fill("Cluster labels", "tier=shop")
 	p.click("Create a shared token")
 	p.see("The shared token has the ID")
 	const shared = `edge/\$\{CLUSTER\}`
@@ -41,16 +43,41 @@ func TestJoin(t *testing.T) {
 	p.click("Approve")
 	shop.WaitReady(t)
 	if record := node.Run(t, "", "get", "/v2/cluster-providers/edge/clusters/shop-7"); !strings.Contains(record, "tier: shop") {
-		t.Errorf("the record of the site is\n%s", record)
+		t.Errorf("the cluster record is\n%s", record)
 	}
 	launch(shared, "depot")
 	p.see("Replace the agent of this cluster")
-	p.checkAccessibility("the page Join")
+	p.checkAccessibility("the Join page")
 	p.click("Deny")
 	p.see("Denied")
-	p.open(node.URL() + "/ui/edges/edge/depot")
-	p.see("An admin has denied it.")
+	p.open(node.URL() + "/ui/clusters/edge/depot")
+	p.see("An admin denied the request.")
 	p.open(node.URL() + "/ui/join")
 	p.click("Revoke")
-	p.see("No agent waits for approval.")
+	p.see("No agents are waiting for approval.")
+}
+
+// TestJoinsDoNotBuryChanges checks that the Activity page still shows a change after more joins
+// than fit on a page of the audit log.
+func TestJoinsDoNotBuryChanges(t *testing.T) {
+	cert, key := accesstest.NewCA(t).ServerFiles()
+	node := meshwright.Start(t, "--xds-cert", cert, "--xds-key", key)
+	node.Run(t, "", "apply", "-f", filepath.Join("..", "..", "deploy", "example", "fleet.yaml"))
+	node.Put(t, catalog+"/clients/frontend/access-points/allow-post", "{metadata: {name: allow-post}, spec: {action: ALLOW, access: [POST], url: [/items]}}")
+	for i := range 150 {
+		status, answer, err := node.Send(http.MethodPost, fmt.Sprintf("/v2/cluster-providers/edge/clusters/kiosk-%d/add", i), "{}")
+		if err != nil || status >= http.StatusMultipleChoices {
+			t.Fatalf("add a cluster: %d %s %v", status, answer, err)
+		}
+	}
+	agent := meshwright.NewAgent(t, "--hub", node.TLSAddr(), "--join-token", node.JoinToken(t, "edge/shop-1"))
+	agent.Launch(t)
+	agent.WaitReady(t)
+
+	p := newPage(t, browser(t), 1400, 900)
+	p.open(node.URL() + "/ui/activity")
+	p.expectValue("[...document.querySelectorAll('.changes > li')].slice(0, 2).map((e) => e.querySelector('summary, span').textContent).join('|')",
+		"Agent joins, tokens or revocations for 151 clusters|Created the POST rules of client frontend")
+	p.click("Agent joins")
+	p.see("Created the cluster kiosk-149")
 }

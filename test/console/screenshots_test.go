@@ -30,7 +30,7 @@ func TestScreenshots(t *testing.T) {
 	registerFleet(t, node, edges)
 	var disconnect []func()
 	for i := range edges {
-		disconnect = append(disconnect, connectEdge(t, node.XDSAddr(1), fmt.Sprintf("shop-%04d.edge.example", i+1)))
+		disconnect = append(disconnect, connectCluster(t, node.XDSAddr(1), fmt.Sprintf("shop-%04d.edge.example", i+1)))
 	}
 	wait.Until(t, "all edges to be connected", func() error {
 		var status struct{ Clusters struct{ Connected int } }
@@ -49,8 +49,8 @@ func TestScreenshots(t *testing.T) {
 	b := browser(t)
 	for _, shot := range []struct{ name, path, text string }{
 		{"fleet", "/ui/", "1 rejects configuration"},
-		{"edge", "/ui/edges/edge/shop-2", "Istiod rejects"},
-		{"services", "/ui/services", "frontend calls"},
+		{"edge", "/ui/clusters/shop-2", "Istiod rejects"},
+		{"services", "/ui/services", "1 service"},
 		{"service", "/ui/service?path=" + catalog, "Recent changes"},
 		{"rollout", "/ui/rollouts/" + path.Base(rollout), "4 in sync"},
 		{"activity", "/ui/activity", "Leader"},

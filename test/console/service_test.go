@@ -12,7 +12,7 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
-// seeServices waits until the list has exactly these rows, each with its cells between bars.
+// seeServices waits until the list has exactly these rows, with the cells of each row separated by "|".
 func (p *page) seeServices(want ...string) {
 	p.t.Helper()
 	wait.Until(p.t, "the list of services", func() error {
@@ -22,6 +22,12 @@ func (p *page) seeServices(want ...string) {
 		}
 		return err
 	})
+}
+
+// seeAllowedCall waits until the Graph page lists a call as allowed.
+func (p *page) seeAllowedCall(call string) {
+	p.t.Helper()
+	p.do("the allowed call "+call, "[...document.querySelectorAll('[aria-label=Calls] tr')].find((e) => e.cells[0].textContent === "+js(call)+" && e.cells[2].textContent === 'Allowed')", "")
 }
 
 // TestServices finds a service in the list and in the graph, and reads its page.
@@ -42,7 +48,8 @@ func TestServices(t *testing.T) {
 	p.see("2 of 3 services")
 	p.fill("Filter", "frontend")
 	p.seeServices(catalogRow)
-	p.see("frontend calls")
+	p.click("Graph")
+	p.seeAllowedCall("frontend → catalog.shop.mesh.internal:8080")
 
 	wait.Until(t, "the Tab key to reach the box of the catalog", func() error {
 		p.run(chromedp.KeyEvent(kb.Tab))
@@ -55,19 +62,19 @@ func TestServices(t *testing.T) {
 	p.see("Service catalog")
 	want := node.Run(t, "", "get", "service", "catalog", "-o", "yaml")
 	p.do("the document that the command line prints", "document.querySelector('.document')?.textContent === "+js(want)+" && document.body", "")
-	p.see("created the client frontend")
-	p.see("edge/shop-2")
+	p.see("Created the client frontend")
+	p.see("shop-2")
 	p.checkAccessibility("service")
 	if text := p.text(); strings.Contains(text, "/v2/") {
 		t.Errorf("the page shows a REST path: %s", text)
 	}
 
-	// The page follows a change, and its failure.
+	// The page shows a change, and then that a cluster rejects it.
 	node.Put(t, catalog, fmt.Sprintf(`{metadata: {name: catalog}, spec: {app: catalog, appLabel: app=catalog, serviceName: catalog, port: %d, protocol: HTTP}}`, reservedPort))
 	p.see(fmt.Sprint("port: ", reservedPort))
 	p.see("Rejected")
 
 	p.open(node.URL() + "/ui/service?path=" + catalog + "-2")
-	p.see("There is no service catalog-2 that you may read")
+	p.see(`Service "catalog-2" not found, or you don't have permission to read it`)
 	p.see("Service shop/prod/catalog-2 does not exist")
 }

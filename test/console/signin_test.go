@@ -47,13 +47,13 @@ func TestSignIn(t *testing.T) {
 	}
 
 	p.open(node.URL() + "/ui/activity?from=link")
-	p.see("You sign in at " + strings.TrimPrefix(issuer.URL, "http://"))
+	p.see("You will sign in at " + strings.TrimPrefix(issuer.URL, "http://"))
 	p.expectValue("document.querySelectorAll('.sign-in input').length", "0")
 	p.checkAccessibility("sign-in by redirect")
 
 	leave()
 	p.open(node.URL() + "/ui/callback?" + url.Values{"code": {"stolen"}, "state": {"wrong"}}.Encode())
-	p.expectValue(alert, "The answer belongs to no sign-in that this tab has started. Sign in again.")
+	p.expectValue(alert, "The response does not match a sign-in that was started in this tab. Sign in again.")
 	p.expectValue(stored, "|0|")
 
 	leave()
@@ -67,7 +67,7 @@ func TestSignIn(t *testing.T) {
 	p.see("Leader")
 	p.expectValue(stored, "meshwright-token|0|")
 
-	// The server refuses this token as it would an expired one.
+	// The hub rejects this token in the same way as an expired token.
 	before := issuer.Refreshes.Load()
 	p.do("the page", "document.body", "sessionStorage.setItem('meshwright-token', 'expired')")
 	p.expectValue("import('/ui/assets/api.js').then(({ get }) => get('/v2/caller')) && sessionStorage.getItem('meshwright-token').startsWith('ey')", "true")

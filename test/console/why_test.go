@@ -13,35 +13,35 @@ import (
 func TestWhy(t *testing.T) {
 	node := meshwright.Start(t)
 	node.Run(t, "", "apply", "-f", filepath.Join("..", "..", "deploy", "example", "fleet.yaml"))
-	disconnect := connectEdge(t, node.XDSAddr(1), "shop-1.edge.example")
-	connectEdge(t, node.XDSAddr(1), "shop-2.edge.example")
+	disconnect := connectCluster(t, node.XDSAddr(1), "shop-1.edge.example")
+	connectCluster(t, node.XDSAddr(1), "shop-2.edge.example")
 	p := newPage(t, browser(t), 1400, 900)
 	seeVerdict := func(text string) {
 		t.Helper()
 		p.do("the verdict "+text, "document.getElementById('verdict')?.textContent === "+js(text)+" && document.body", "")
 	}
 	p.open(node.URL() + "/ui/service?path=" + url.QueryEscape(catalog))
-	p.see("Who may call")
+	p.see("Callers")
 	p.click("shop/prod/frontend")
-	seeVerdict("Unknown shop/prod/frontend on edge/shop-2 calls catalog.shop.mesh.internal:8080")
+	seeVerdict("Unknown shop/prod/frontend on shop-2 calls catalog.shop.mesh.internal:8080")
 
 	p.click("Why")
 	p.do("an empty form", "document.getElementById('client')?.value === '' && document.body", "")
 	p.fill("Client", "frontend")
 	p.fill("Service or host", "catalgo")
 	p.click("Explain")
-	p.see("There is no service catalgo")
+	p.see(`Service "catalgo" not found`)
 	p.fill("Service or host", "catalog")
 	p.fill("Method", "post")
 	p.fill("Path", "/items/<b>")
 	p.click("Explain")
-	const call = " shop/prod/frontend on edge/shop-2 calls POST catalog.shop.mesh.internal:8080/items/<b>"
+	const call = " shop/prod/frontend on shop-2 calls POST catalog.shop.mesh.internal:8080/items/<b>"
 	seeVerdict("Refused" + call)
 	p.see("No access point of client shop/prod/catalog/frontend allows POST /items/<b>.")
 	p.see("The gateway at 192.0.2.10 leads to the service.")
 	p.checkAccessibility("a refused call")
 
-	// The URL has the whole question.
+	// The URL contains the whole query.
 	link, err := eval[string](p, "location.href")
 	if err != nil {
 		t.Fatal(err)
@@ -59,11 +59,11 @@ func TestWhy(t *testing.T) {
 	seeVerdict("Refused" + call)
 	p.setColors("dark")
 	p.checkAccessibility("a pending change in the dark")
-	connectEdge(t, node.XDSAddr(1), "shop-1.edge.example")
+	connectCluster(t, node.XDSAddr(1), "shop-1.edge.example")
 	seeVerdict("Allowed" + call)
 
-	p.fill("Cluster", "edge/none")
+	p.fill("Client's cluster", "none")
 	p.click("Explain")
 	p.see("edge/none")
-	p.do("the error in the place of the verdict", "!document.getElementById('verdict') && document.querySelector('[role=status] .refused')", "")
+	p.do("the error in place of the verdict", "!document.getElementById('verdict') && document.querySelector('[role=status] .refused')", "")
 }

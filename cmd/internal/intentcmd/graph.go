@@ -29,7 +29,11 @@ func (f *graphFormat) String() string { return string(*f) }
 // Type is the name of the value in help.
 func (f *graphFormat) Type() string { return "svg|mermaid|dot" }
 
-var graphFormats = map[graphFormat]func(*response.Traffic) string{"svg": diagram.SVG, "mermaid": diagram.Mermaid, "dot": diagram.DOT}
+var graphFormats = map[graphFormat]func(*response.Traffic) (string, error){
+	"svg":     diagram.SVG,
+	"mermaid": func(g *response.Traffic) (string, error) { return diagram.Mermaid(g), nil },
+	"dot":     func(g *response.Traffic) (string, error) { return diagram.DOT(g), nil },
+}
 
 // Set takes one of the formats.
 func (f *graphFormat) Set(s string) error {
@@ -69,7 +73,11 @@ func newGraph(conn *cli.Connection) *cobra.Command {
 			if graph.Note != "" {
 				fmt.Fprintln(cmd.ErrOrStderr(), "note:", graph.Note)
 			}
-			_, err = fmt.Fprint(cmd.OutOrStdout(), graphFormats[format](&graph))
+			text, err := graphFormats[format](&graph)
+			if err != nil {
+				return fmt.Errorf("%w; specify a group or --cluster, or use -o dot", err)
+			}
+			_, err = fmt.Fprint(cmd.OutOrStdout(), text)
 			return err
 		},
 	}

@@ -1,17 +1,17 @@
-// Requests to the REST API of the server that this page comes from.
+// Requests to the REST API of the node that served this page.
 
 import { signIn, token } from './signin.js';
 
 /** An error response, as problem details (RFC 9457). */
 export class Problem extends Error {
   constructor(status, body) {
-    super(body.detail ?? `the server answered ${status}`);
+    super(body.detail ?? `the hub returned status ${status}`);
     this.status = status;
     this.errors = body.errors ?? [];
   }
 }
 
-/** Sends a request with the user's token. It has the user sign in if the server requires that. */
+/** Sends a request with the user's token. If the hub requires authentication, the user is asked to sign in. */
 export async function send(path, options = {}) {
   for (;;) {
     const sent = token();
@@ -20,11 +20,11 @@ export async function send(path, options = {}) {
     const response = await fetch(path, { ...options, headers, cache: 'no-store' });
     if (response.status !== 401) return response;
     const { detail } = await response.json();
-    if (sent === token()) await signIn(sent ? detail : null); // else another request has asked meanwhile
+    if (sent === token()) await signIn(sent ? detail : null); // otherwise another request has already replaced the token
   }
 }
 
-/** Sends a request, and returns the body and the headers. It throws a Problem. */
+/** Sends a request, and returns the body and the headers. It throws a Problem for an error response. */
 export async function request(path, options) {
   const response = await send(path, options);
   const isJSON = /json/.test(response.headers.get('Content-Type') ?? '');
@@ -33,11 +33,8 @@ export async function request(path, options) {
   return { body, headers: response.headers };
 }
 
-/** Reads JSON. */
+/** Sends a GET request, and returns the body. */
 export const get = async (path, signal) => (await request(path, { signal })).body;
 
-/** Returns the REST path of a cluster, which is given as provider/cluster. */
-export function clusterPath(cluster) {
-  const [provider, name] = cluster.split('/');
-  return `/v2/cluster-providers/${encodeURIComponent(provider)}/clusters/${encodeURIComponent(name)}`;
-}
+/** Returns the URL of a list's next page, or undefined on the last page. */
+export const nextPage = (headers) => /<([^>]+)>/.exec(headers.get('Link') ?? '')?.[1];

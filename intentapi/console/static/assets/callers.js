@@ -1,21 +1,22 @@
-// The table of who may call a service.
+// The table of a service's callers.
 
 import { get } from './api.js';
-import { clusterGroup, h, icon, panel, sentence, table } from './dom.js';
+import { clusterGroup, shortName } from './clusternames.js';
+import { h, icon, panel, sentence, table } from './dom.js';
 
 const anyClient = '*';
 const looks = { allowed: ['InSync', 'check'], refused: ['Rejected', 'cross'], unknown: ['Pending', 'question'] };
 
-/** Shows a verdict by a word, a sign and a color. */
+/** Returns a badge that shows a verdict as a word, an icon and a color. */
 export function verdictBadge(verdict) {
   const [color, sign] = looks[verdict] ?? looks.unknown;
   return h(`span.badge.${color}`, icon(sign), sentence(verdict));
 }
 
-/** Returns a message of the server as a sentence. One that begins with the name of an app keeps its case. */
+/** Formats a message from the hub as a sentence. A message that starts with an app's name is not capitalized. */
 export const describe = (message) => message.replace(/^(the|an?|no|its?|by|some|only|calls|mutual|client|service|route|accesspoint) /, sentence).replace(/[^.]$/, '$&.');
 
-/** Returns the URL of the page Why for a question. */
+/** Returns the URL of the Why page for a question. */
 export const whyURL = (question) => `/ui/why?${new URLSearchParams(Object.entries(question).filter(([, value]) => value))}`;
 
 /** Reads the callers of the service at a path. */
@@ -26,17 +27,17 @@ function callerRow(row, { service, clusterGroups = [] }) {
   const groupOf = (text) => clusterGroups.find(({ name }) => name === text);
   const cluster = groupOf(row.clusters[0])?.clusters[0] ?? row.clusters[0];
   return h('tr',
-    h('th', { scope: 'row' }, client === anyClient ? 'Any other app' : h('a', { href: whyURL({ client, service, cluster, port }) }, client)),
-    h('td', row.clusters.map((name) => (groupOf(name) ? clusterGroup(groupOf(name), name) : h('div', name)))),
+    h('th', { scope: 'row' }, client === anyClient ? 'Any other app' : h('a', { href: whyURL({ client, service, cluster: cluster && shortName(cluster), port }) }, client)),
+    h('td', row.clusters.map((name) => (groupOf(name) ? clusterGroup(groupOf(name), name) : h('div', shortName(name))))),
     h('td', port),
-    h('td', row.cause === 'DependsOnRequest' ? h('span.badge.InSync', icon('check'), 'Some calls') : verdictBadge(row.verdict)),
+    h('td', row.cause === 'DependsOnRequest' ? h('span.badge.InSync', icon('check'), 'Some requests') : verdictBadge(row.verdict)),
     h('td.words', describe(message), pending && h('p.faint', 'After the pending changes: ', describe(pending.message))));
 }
 
-/** Shows an answer of readCallers. Each client links to the explanation of its call. */
+/** Shows the result of readCallers. Each client links to the explanation of its call. */
 export function callersPanel(answer) {
-  return panel('Who may call', answer.callers.length
-    ? table(`Callers of ${answer.host}`, ['Client', 'On', 'Port', 'Verdict', 'Reason'], answer.callers.map((row) => callerRow(row, answer)))
-    : h('p.faint', 'It has no callers.'),
-  h('p.hint', 'The table goes by the configuration that the clusters have confirmed. The explanation of one call also checks their facts.'));
+  return panel('Callers', answer.callers.length
+    ? table(`Callers of ${answer.host}`, ['Client', 'Clusters', 'Port', 'Verdict', 'Reason'], answer.callers.map((row) => callerRow(row, answer)))
+    : h('p.faint', 'This service has no callers.'),
+  h('p.hint', 'This table is based on the configuration that the clusters have acknowledged. Select a client to also check the facts that the clusters report.'));
 }

@@ -1,6 +1,6 @@
-// Draws a group of edges as small cells. Shapes differ, not only colors.
+// Draws a group of clusters as small cells. States differ in shape as well as in color.
 
-const dense = 150; // from so many edges on, cells are smaller
+const dense = 150; // a group with at least this many clusters has smaller cells
 
 /** Draws one cell for each state. */
 export function drawCells(canvas, all) {
@@ -34,6 +34,9 @@ function drawCell(context, x, y, size, state, color, style) {
   if (state === 'InSync' || state === 'Rejected') {
     context.roundRect(x, y, size, size, size / 5);
     context.fill();
+  } else if (state === 'NeverSeen') { // a ring
+    context.arc(x + size / 2, y + size / 2, size / 3, 0, 2 * Math.PI);
+    context.stroke();
   } else {
     context.roundRect(x + size / 12, y + size / 12, size * 5 / 6, size * 5 / 6, size / 5);
     context.stroke();
@@ -49,7 +52,7 @@ function drawCell(context, x, y, size, state, color, style) {
     context.stroke();
   } else if (state === 'Pending') { // half full
     context.fillRect(x + 1, y + size / 2, size - 2, size / 2 - 1);
-  } else if (state === 'Incomplete') { // a corner is missing
+  } else if (state === 'Incomplete') { // a triangle
     context.beginPath();
     context.moveTo(x + 1, y + 1);
     context.lineTo(x + 1, y + size - 1);
@@ -59,12 +62,14 @@ function drawCell(context, x, y, size, state, color, style) {
     context.moveTo(x + 1, y + size - 1);
     context.lineTo(x + size - 1, y + 1);
     context.stroke();
+  } else if (state === 'Disconnected') { // a dash
+    context.fillRect(x + 1, y + size * 0.4, size - 2, size / 5);
   } else if (state === 'Unverified') { // a dot
     context.fillRect(x + size / 3, y + size / 3, size / 3, size / 3);
   }
 }
 
-/** Calls a function when an element gets another width, or the colors change. */
+/** Calls the listener when the element is resized or the color scheme changes. */
 export function watchSizes(element, listener, signal) {
   const observer = new ResizeObserver(listener);
   observer.observe(element);

@@ -1,18 +1,19 @@
-// The delivery of an intent to each edge, and the page of a deletion.
+// An intent's status on each cluster, and the page that tracks a deletion.
 
 import { get } from './api.js';
-import { ago, clusterGroup, count, failure, fill, h, panel, sentence } from './dom.js';
+import { clusterGroup, clusterLink } from './clusternames.js';
+import { ago, count, failure, fill, h, panel, sentence } from './dom.js';
 import { badges } from './fleet.js';
 import { messageOf } from './fleetstate.js';
-import { describePath, operationPath } from './intents.js';
+import { describePath, operationPath, titleOf } from './intents.js';
 
-/** Shows the status of an intent on each edge. */
+/** Shows the status of an intent on each cluster. */
 export function deliveryPanel(status) {
   const link = (cluster) => {
     const group = status.clusterGroups?.find(({ name }) => name === cluster);
-    return group ? clusterGroup(group, cluster) : h('a', { href: `/ui/edges/${cluster}` }, cluster);
+    return group ? clusterGroup(group, cluster) : clusterLink(cluster);
   };
-  const objects = (list) => h('details.more', h('summary', `${count(list.length, 'object')} still in force`),
+  const objects = (list) => h('details.more', h('summary', `${count(list.length, 'object')} still in effect`),
     h('ul', list.map(({ kind, namespace, name }) => h('li', `${kind} ${namespace}/${name}`))));
   return panel('Status', status.message && h('p', status.deleted ? `${sentence(status.message)}.` : status.message),
     h('ul.delivery', status.clusters.map((row) => h('li', link(row.cluster), h('span.conditions', badges(row)),
@@ -21,10 +22,10 @@ export function deliveryPanel(status) {
       row.stillInForce && objects(row.stillInForce)))));
 }
 
-/** Returns the URL of the page that follows the deletion of an intent. */
+/** Returns the URL of the page that tracks the deletion of an intent. */
 export const deletionURL = (path) => `/ui/deletion?path=${encodeURIComponent(path)}`;
 
-/** Reports whether edges get the objects of the kind at a path. */
+/** Reports whether the object at a path generates configuration for clusters. */
 export const isDelivered = (path) => /^\/v2\/(projects\/[^/]+\/composite-apps|generators)\//.test(path);
 
 const pause = 2000; // between two requests, in milliseconds
@@ -32,18 +33,18 @@ const pause = 2000; // between two requests, in milliseconds
 export async function render({ main, query, signal }) {
   const path = query.get('path') ?? '';
   if (!/^\/v2\/(projects|generators)\//.test(path)) throw new Error(`${path} is not the path of an intent`);
-  const { noun, name, place } = describePath(path);
+  const { name, place } = describePath(path);
   const content = h('div', { 'aria-live': 'polite' });
   document.title = `${name} · Meshwright`;
-  fill(main, h('p', h('a', { href: '/ui/activity' }, 'Activity'), place && h('span.faint', ` / ${place}`)), h('h1', `Deletion of the ${noun} ${name}`), content);
+  fill(main, h('p', h('a', { href: '/ui/activity' }, 'Activity'), place && h('span.faint', ` / ${place}`)), h('h1', `Deletion of the ${titleOf(path)}`), content);
   let shown;
-  // The state of an edge need not change when it confirms a deletion, so the fleet's events don't tell.
+  // Poll, because a cluster can acknowledge a deletion without changing its state, and then the fleet stream sends no event.
   const load = async () => {
     try {
       const status = await get(operationPath('status', path), signal);
       const text = JSON.stringify({ ...status, revision: 0 });
       if (text !== shown) {
-        fill(content, h('p.summary', status.deleted ? [`${status.deleted.by ?? 'Somebody'} deleted it `, ago(status.deleted.at), '.'] : 'It exists again.'),
+        fill(content, h('p.summary', status.deleted ? ['Deleted ', ago(status.deleted.at), status.deleted.by && ` by ${status.deleted.by}`, '.'] : 'This object has been created again.'),
           status.deleted && status.warnings.map(({ message }) => h('p.notice.warned', `${sentence(message)}.`)), deliveryPanel(status));
       }
       shown = text;

@@ -1,8 +1,8 @@
-// Small helpers to make elements. Text never becomes markup.
+// Helpers that create DOM elements. Text is never parsed as markup.
 
 /**
- * Makes an element. The tag may have classes: h('p.hint', 'text'). Attributes that begin
- * with "on" are listeners; those that are null or false are left out.
+ * Creates an element. The tag may include classes, as in h('p.hint', 'text'). Attributes whose names
+ * start with "on" are event listeners. Attributes that are null or false are omitted.
  */
 export function h(tag, ...children) {
   const [name, ...classes] = tag.split('.');
@@ -40,7 +40,7 @@ const shapes = {
   warning: 'M8 4.8v4M8 11.2v.1',
 };
 
-/** Returns a decorative icon: a circle with a sign in it. */
+/** Returns a decorative icon: a symbol in a circle. */
 export function icon(name) {
   const svg = document.createElementNS('http://www.w3.org/2000/svg', 'svg');
   svg.setAttribute('viewBox', '0 0 16 16');
@@ -56,12 +56,15 @@ export function icon(name) {
   return svg;
 }
 
-/** Begins a text with a capital letter. */
+/** Capitalizes the first letter of a text. */
 export const sentence = (text) => text.charAt(0).toUpperCase() + text.slice(1);
+
+/** Returns the start of a sentence about an action. The author is unknown if the hub doesn't authenticate its users. */
+export const authored = (by, verb) => (by ? `${by} ${verb}` : sentence(verb));
 
 const number = new Intl.NumberFormat('en');
 
-/** Writes a number with separators, and its noun in the singular or plural. */
+/** Formats a number with thousands separators, optionally followed by a singular or plural noun. */
 export function count(n, noun, plural = `${noun}s`) {
   return noun ? `${number.format(n)} ${n === 1 ? noun : plural}` : number.format(n);
 }
@@ -78,7 +81,7 @@ function describeAge(date) {
   return seconds < 10 ? 'just now' : relative.format(-Math.floor(seconds / length), unit);
 }
 
-/** Returns how long ago a time is. The text stays current as long as it is shown. */
+/** Returns a relative time, such as "5 minutes ago", that keeps updating while it is on the page. */
 export function ago(time) {
   const date = new Date(time);
   return h('time', { datetime: date.toISOString(), title: date.toLocaleString(), 'data-ago': true }, describeAge(date));
@@ -97,21 +100,13 @@ export function panel(title, ...children) {
   return h('section.panel', { 'aria-labelledby': id }, h('h2', { id }, title), ...children);
 }
 
-/** Returns a table that scrolls sideways where the screen is too narrow. */
+/** Returns a table that scrolls horizontally if the screen is too narrow. */
 export function table(label, heads, rows) {
   return h('div.scroll', { tabindex: 0, role: 'region', 'aria-label': label },
     h('table', h('thead', h('tr', heads.map((text) => h('th', { scope: 'col' }, text)))), h('tbody', rows)));
 }
 
-const mostMembers = 100;
-
-/** Returns a group of equal clusters, which opens to links to its first members. */
-export function clusterGroup({ clusters }, summary) {
-  return h('details.more', h('summary', summary), h('p.links.members', clusters.slice(0, mostMembers).map((name) => h('a', { href: `/ui/edges/${name}` }, name))),
-    clusters.length > mostMembers && h('p.faint', `and ${count(clusters.length - mostMembers)} others, which the page Fleet finds by their labels`));
-}
-
-/** Shows an error where the content would be. */
+/** Returns an error notice to show in place of the content. */
 export function failure(error) {
   return h('p.notice.refused', { role: 'alert' }, icon('warning'), h('span', sentence(error.message)));
 }

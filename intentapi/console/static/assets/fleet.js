@@ -1,28 +1,35 @@
-// The page Fleet: the problems, and the clusters that have them.
+// The Fleet page: the sync and health of every cluster, and the rollouts in progress.
 
-import { ago, compareNames, count, failure, fill, h, icon } from './dom.js';
-import { fleet, healthKey, messageOf, onFleetChange, rankOf, stateKeys, stateNames, states } from './fleetstate.js';
+import { get } from './api.js';
 import { drawCells, watchSizes } from './cells.js';
+import { clusterLink, providerOf } from './clusternames.js';
+import { ago, compareNames, count, failure, fill, h, icon } from './dom.js';
+import { fleet, hasOtherProviders, healthKey, messageOf, onFleetChange, rankOf, stateKeys, stateNames, states } from './fleetstate.js';
+import { runningRollouts } from './rollout.js';
 import { VirtualTable } from './virtualtable.js';
 
-/** Returns how the fleet can be grouped: by place, and by each label that an edge has. */
+const healthStates = ['Degraded', 'Progressing', 'HealthUnknown', 'Healthy'];
+const syncStates = stateNames.filter((name) => !healthStates.includes(name));
+
+/** Returns the ways to group the fleet: by location, by provider if any cluster specifies one, and by each label. */
 function groupings(clusters) {
   const labels = new Set(clusters.flatMap(({ labels: own }) => Object.keys(own ?? {})));
-  return [['region', 'region'], ['zone', 'zone'], ['provider', 'provider'], ...[...labels].sort().map((key) => [`label:${key}`, `label ${key}`])];
+  const fields = hasOtherProviders() ? ['region', 'zone', 'provider'] : ['region', 'zone'];
+  return [...fields.map((field) => [field, field]), ...[...labels].sort().map((key) => [`label:${key}`, `label ${key}`])];
 }
 
 function groupOf(cluster, by) {
-  if (by === 'provider') return cluster.cluster.split('/')[0];
+  if (by === 'provider') return providerOf(cluster.cluster);
   return (by.startsWith('label:') ? cluster.labels?.[by.slice(6)] : cluster[by]) ?? '';
 }
 
-/** The headline: a summary of the problems. */
+/** Returns the page's title, which says how many clusters need attention. */
 function headline(clusters) {
   const total = clusters.length;
   const wrong = clusters.filter((cluster) => stateKeys(cluster).some((key) => states[key].phrase)).length;
-  if (!total) return 'No edge is registered yet';
-  if (!wrong) return total === 1 ? 'The only edge is in sync' : `All ${count(total)} edges are in sync`;
-  return `${count(wrong)} of ${count(total, 'edge')} ${wrong === 1 ? 'needs' : 'need'} attention`;
+  if (!total) return 'No clusters are registered yet';
+  if (!wrong) return total === 1 ? 'The only cluster is in sync' : `All ${count(total)} clusters are in sync`;
+  return `${count(wrong)} of ${count(total, 'cluster')} ${wrong === 1 ? 'needs' : 'need'} attention`;
 }
 
 function describe(counts) {
@@ -36,7 +43,7 @@ function countStates(clusters) {
   return counts;
 }
 
-/** Returns the badge of a state: a sign and a word, so that it does not depend on color. Sent looks like Pending. */
+/** Returns the badge of a state: an icon and a word, so that color is not the only cue. Sent is styled like Pending. */
 export function badge(state, label = states[state]?.label ?? state) {
   const look = state === 'Sent' ? 'Pending' : state;
   return h(`span.badge.${look}`, icon(states[look].icon), label);
@@ -45,39 +52,64 @@ export function badge(state, label = states[state]?.label ?? state) {
 /** Returns the badges of the sync and health conditions. */
 export const badges = (conditions) => stateKeys(conditions).map((key) => badge(key));
 
-/** The details in the row of a cluster, beside its state. */
+/** Returns the content of a cluster's Details column. */
 function detail(cluster) {
   const message = messageOf(cluster);
-  if (cluster.sync.state === 'Disconnected') return h('span', 'last seen ', ago(cluster.since), message && `; ${message}`);
+  if (cluster.sync.state === 'Disconnected') return h('span', { title: message }, 'last seen ', ago(cluster.since), message && `; ${message}`);
   if (message) return h('span', { title: message }, message);
-  if (cluster.sync.state === 'NeverSeen') return 'has never connected';
+  if (cluster.sync.state === 'NeverSeen') return 'registered, but has never connected';
   return cluster.since && h('span.faint', 'connected ', ago(cluster.since));
 }
 
 function row(cluster) {
+  const { region, zone } = cluster;
   return [
-    h('span', { role: 'cell' }, badge(cluster.sync.state)),
-    h('span', { role: 'cell', title: cluster.health.message }, badge(healthKey(cluster.health), cluster.health.state)),
-    h('span.name', { role: 'cell' }, h('a', { href: `/ui/edges/${cluster.cluster}` }, cluster.cluster)),
-    h('span.where', { role: 'cell' }, [cluster.region, cluster.zone].filter(Boolean).join(' · ')),
+    h('span.name', { role: 'cell' }, clusterLink(cluster.cluster)),
+    h('span.sync', { role: 'cell' }, badge(cluster.sync.state)),
+    h('span.health', { role: 'cell', title: cluster.health.message }, badge(healthKey(cluster.health), cluster.health.state)),
+    h('span.where', { role: 'cell' }, [!zone?.startsWith(region) && region, zone].filter(Boolean).join(' · ')),
     h('span.detail', { role: 'cell' }, detail(cluster)),
   ];
+}
+
+/** Keeps an element filled with the rollouts in progress. Every step of a rollout creates a revision. */
+function watchRollouts(element, signal) {
+  let revision;
+  let shown;
+  let isLoading = false;
+  const load = async () => {
+    if (isLoading || !fleet.isLoaded || revision === fleet.revision) return;
+    ({ revision } = fleet);
+    isLoading = true;
+    const all = await get('/v2/rollouts', signal).catch(() => null); // main.js reports a lost connection
+    isLoading = false;
+    if (!all) {
+      revision = null;
+      return;
+    }
+    if (shown !== JSON.stringify(all)) fill(element, runningRollouts(all));
+    shown = JSON.stringify(all);
+    load();
+  };
+  onFleetChange(load, signal);
+  load();
 }
 
 export function render({ main, query, signal }) {
   const chosen = { state: query.get('state'), text: query.get('q') ?? '', by: query.get('by') ?? 'region', group: query.get('group') };
   const title = h('h1', 'Fleet');
   const summary = h('p.summary');
-  const tiles = h('div.tiles', { role: 'group', 'aria-label': 'Show only edges that are' });
-  const search = h('input', { type: 'search', id: 'search', value: chosen.text, placeholder: 'Name, region, label or message', 'aria-label': 'Search edges' });
+  const tiles = h('div.totals');
+  const rollouts = h('div');
+  const search = h('input', { type: 'search', id: 'search', value: chosen.text, placeholder: 'Name, region, label or message', 'aria-label': 'Search clusters' });
   const by = h('select', { id: 'by' });
   const groups = h('ul.groups');
   const shown = h('p.shown', { role: 'status' });
-  const list = new VirtualTable('Edges', ['Sync', 'Health', 'Edge', 'Place', 'Details'], (cluster) => cluster.cluster, row);
-  fill(main, h('div.fleet', h('header', title, summary), tiles,
+  const list = new VirtualTable('Clusters', ['Cluster', 'Sync', 'Health', 'Location', 'Details'], (cluster) => cluster.cluster, row);
+  fill(main, h('div.fleet', h('header', title, summary), tiles, rollouts,
     h('div.columns',
-      h('section', { 'aria-label': 'Edges' }, h('div.tools', search, shown), list.element),
-      h('section', { 'aria-label': 'Places' }, h('div.tools', h('label', { for: 'by' }, 'Grouped by'), by), groups))));
+      h('section', { 'aria-label': 'Clusters' }, h('div.tools', search, shown), list.element),
+      h('section', { 'aria-label': 'Groups' }, h('div.tools', h('label', { for: 'by' }, 'Group by'), by), groups))));
 
   const choose = (change) => {
     Object.assign(chosen, change);
@@ -94,9 +126,12 @@ export function render({ main, query, signal }) {
 
   const showTiles = (counts) => {
     const focused = document.activeElement?.dataset?.state;
-    fill(tiles, stateNames.filter((name) => counts[name] || name === chosen.state || name === 'InSync').map((name) => h(`button.tile.${name}`, {
+    const tile = (name) => h(`button.tile.${name}`, {
       type: 'button', 'data-state': name, 'aria-pressed': String(name === chosen.state), onclick: () => choose({ state: name === chosen.state ? null : name }),
-    }, h('span.number', count(counts[name] ?? 0)), h('span.label', icon(states[name].icon), states[name].label))));
+    }, h('span.number', count(counts[name] ?? 0)), h('span.label', icon(states[name].icon), name === 'HealthUnknown' ? 'Unknown' : states[name].label));
+    const isShown = (name) => counts[name] || [chosen.state, 'InSync', 'Healthy'].includes(name);
+    const tileGroup = (title, names) => h('div', { role: 'group', 'aria-label': `Filter by ${title.toLowerCase()}` }, h('h2', title), h('div.tiles', names.filter(isShown).map(tile)));
+    fill(tiles, tileGroup('Sync', syncStates), tileGroup('Health', healthStates));
     if (focused) tiles.querySelector(`[data-state="${focused}"]`)?.focus();
   };
 
@@ -116,15 +151,16 @@ export function render({ main, query, signal }) {
     for (const [name, inside] of ordered) {
       if (!cards.has(name)) {
         const canvas = h('canvas', { 'aria-hidden': true });
-        const text = h('span.counts');
+        const [size, text] = [h('span.counts'), h('span.counts')];
         const button = h('button.group', { type: 'button', onclick: () => choose({ group: chosen.group === name ? null : name }) },
-          h('span.title', h('b', name || 'elsewhere'), text), canvas);
-        cards.set(name, { item: h('li', button), button, canvas, text });
+          h('span.title', h('b', name || '(not set)'), size), text, canvas);
+        cards.set(name, { item: h('li', button), button, canvas, size, text });
       }
       const card = cards.get(name);
       const counts = countStates(inside);
       const wrong = stateNames.filter((state) => states[state].phrase && counts[state]).map((state) => `${count(counts[state])} ${states[state].label.toLowerCase()}`);
-      card.text.textContent = [count(inside.length, 'edge'), ...wrong].join(' · ');
+      card.size.textContent = count(inside.length, 'cluster');
+      card.text.textContent = wrong.map((text) => text.replaceAll(' ', '\u00a0')).join(', ');
       card.button.setAttribute('aria-pressed', String(chosen.group === name));
       drawCells(card.canvas, inside.map(rankOf).sort((a, b) => a - b).map((rank) => stateNames[rank].replace('Progressing', 'Pending')));
     }
@@ -152,10 +188,11 @@ export function render({ main, query, signal }) {
       return words.every((word) => text.includes(word));
     });
     matching.sort((a, b) => rankOf(a) - rankOf(b) || (b.problems ?? 0) - (a.problems ?? 0) || compareNames(a.cluster, b.cluster));
-    shown.textContent = matching.length === all.length ? '' : `${count(matching.length, 'edge')} shown`;
+    shown.textContent = matching.length === all.length ? '' : `${count(matching.length, 'cluster')} shown`;
     list.show(matching);
   };
   list.listen(signal);
+  watchRollouts(rollouts, signal);
   watchSizes(groups, update, signal);
   onFleetChange(update, signal);
   update();

@@ -1,8 +1,9 @@
-// The state of every edge, kept current by the stream GET /v2/status/watch. All pages share it.
+// The state of every cluster, updated from the stream GET /v2/status/watch. All pages share it.
 
 import { send, Problem } from './api.js';
+import { shortName } from './clusternames.js';
 
-/** The states of an edge's sync and health conditions, the worst first. Those with a phrase need attention. */
+/** The sync and health states of a cluster, worst first. A state that has a phrase needs attention. */
 export const states = {
   Quarantined: { label: 'Quarantined', icon: 'cross', phrase: (n) => `${n === 1 ? 'is' : 'are'} quarantined` },
   Rejected: { label: 'Rejected', icon: 'cross', phrase: (n) => `${n === 1 ? 'rejects' : 'reject'} configuration` },
@@ -11,8 +12,8 @@ export const states = {
   Incomplete: { label: 'Incomplete', icon: 'warning', phrase: (n) => `${n === 1 ? 'has' : 'have'} generation problems` },
   Pending: { label: 'Pending', icon: 'clock', phrase: (n) => `${n === 1 ? 'is' : 'are'} pending` },
   Disconnected: { label: 'Disconnected', icon: 'away', phrase: (n) => `${n === 1 ? 'is' : 'are'} disconnected` },
-  NeverSeen: { label: 'Never seen', icon: 'question', phrase: (n) => `${n === 1 ? 'was' : 'were'} never seen` },
-  Unknown: { label: 'Unknown', icon: 'question', phrase: (n) => `${n === 1 ? 'is' : 'are'} not known yet` },
+  NeverSeen: { label: 'Never connected', icon: 'dot', phrase: (n) => `${n === 1 ? 'has' : 'have'} never connected` },
+  Unknown: { label: 'Unknown', icon: 'question', phrase: (n) => `${n === 1 ? 'has' : 'have'} no snapshot yet` },
   Planned: { label: 'Planned', icon: 'clock' },
   Retired: { label: 'Retired', icon: 'away' },
   Progressing: { label: 'Progressing', icon: 'clock' },
@@ -23,35 +24,45 @@ export const states = {
 
 export const stateNames = Object.keys(states);
 
-/** Returns the key in states of a health condition. Both conditions have a state Unknown. */
+/** Returns the key in `states` for a health condition. Sync and health both have a state named Unknown. */
 export const healthKey = ({ state }) => (state === 'Unknown' ? 'HealthUnknown' : state);
 
-/** Returns the keys in states of both conditions. */
+/** Returns the keys in `states` for the sync and health conditions. */
 export const stateKeys = ({ sync, health }) => [sync.state, healthKey(health)];
 
-/** Returns the position in states of the worse condition. */
+/** Returns the index in `states` of the worse of the two conditions. */
 export const rankOf = (conditions) => Math.min(...stateKeys(conditions).map((key) => stateNames.indexOf(key)));
 
-/** Joins the messages of both conditions, except for that of an unknown health, which every edge without an agent has. */
+/** Joins the sync and health messages. The message for unknown health is omitted, because every cluster without an agent has it. */
 export const messageOf = ({ sync, health }) => [sync.message, health.state !== 'Unknown' && health.message].filter(Boolean).join('; ');
 
-/** The known state of the fleet. */
+/** The last known state of the fleet. */
 export const fleet = {
-  clusters: new Map(), // by provider/cluster
+  clusters: new Map(), // by short name
   revision: 0, // of the store
   silentMembers: [],
   isLoaded: false,
   isConnected: false,
-  error: null, // why the server refuses the stream
+  error: null, // set if the hub rejected the stream request
 };
+
+/** Reports whether any cluster has a provider other than the default. If none has, the console doesn't mention providers. */
+export const hasOtherProviders = () => [...fleet.clusters.keys()].some((name) => name.includes('/'));
 
 const listeners = new Set();
 
-/** Calls a function after each change, at most once a frame, until the signal aborts. */
+/** Calls the listener after each change, at most once per frame, until the signal aborts. */
 export function onFleetChange(listener, signal) {
   listeners.add(listener);
   signal.addEventListener('abort', () => listeners.delete(listener));
 }
+
+/** Resolves when the fleet has been loaded, or the hub has rejected the request for it. */
+export const whenLoaded = (signal) => new Promise((resolve) => {
+  const check = () => { if (fleet.isLoaded || fleet.error) resolve(); };
+  onFleetChange(check, signal);
+  check();
+});
 
 let isScheduled = false;
 
@@ -67,8 +78,8 @@ function notify() {
 
 function apply(event) {
   if (event.all) fleet.clusters.clear();
-  for (const cluster of event.clusters) fleet.clusters.set(cluster.cluster, cluster);
-  for (const name of event.removed ?? []) fleet.clusters.delete(name);
+  for (const cluster of event.clusters) fleet.clusters.set(shortName(cluster.cluster), { ...cluster, cluster: shortName(cluster.cluster) });
+  for (const name of event.removed ?? []) fleet.clusters.delete(shortName(name));
   fleet.revision = event.revision;
   fleet.silentMembers = event.silentMembers ?? [];
   Object.assign(fleet, { isLoaded: true, isConnected: true, error: null });
@@ -93,9 +104,9 @@ async function readEvents(body, handle, onData) {
   }
 }
 
-const longestSilence = 20_000; // milliseconds; the server sends a sign of life every 15 seconds, or sooner
+const longestSilence = 20_000; // milliseconds; the node sends a keepalive at least every 15 seconds
 
-/** Resolves when the user sees the tab. */
+/** Resolves when the tab is visible. */
 const whenVisible = () => new Promise((resolve) => {
   const check = () => {
     if (document.hidden) document.addEventListener('visibilitychange', check, { once: true });
@@ -105,8 +116,8 @@ const whenVisible = () => new Promise((resolve) => {
 });
 
 /**
- * Follows the fleet while the user sees the tab. Without HTTP/2, browsers open only six
- * connections to a server for all tabs, so a hidden one must not keep any.
+ * Watches the fleet while the tab is visible. Without HTTP/2, a browser shares six connections
+ * per server among all tabs, so a hidden tab must close its connection.
  */
 export async function followFleet() {
   for (let pause = 500; ; pause = Math.min(2 * pause, 10_000)) {

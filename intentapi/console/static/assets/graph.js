@@ -1,118 +1,134 @@
-// Draws who calls whom: callers on the left, their services to the right of them.
+// The Graph page: a drawing and a list of the calls between apps. The hub lays out the drawing.
 
-import { serviceURL } from './intents.js';
+import { get } from './api.js';
+import { qualifiedName, shortName } from './clusternames.js';
+import { compareNames, count, failure, fill, h, icon, panel, sentence, table } from './dom.js';
+import { fleet, onFleetChange } from './fleetstate.js';
+import { groupSelect, serviceURL } from './intents.js';
 
-const boxWidth = 160;
-const textWidth = 196; // on an arrow, before it bends
-const columnGap = textWidth + 74;
-const rowGap = 26;
-const arrowHeight = 38; // of an arrow with its text, where it leaves a box
-const headHeight = 17; // of an arrow where it enters a box
-const margin = 18;
+const minReadableScale = 0.7; // a drawing that doesn't fit at this scale scrolls sideways
 
-function svg(name, attributes, ...children) {
+/** Creates the DOM for an element of the hub's drawing. */
+function svg({ name, attributes = {}, text = '', children = [] }) {
   const element = document.createElementNS('http://www.w3.org/2000/svg', name);
   for (const [key, value] of Object.entries(attributes)) element.setAttribute(key, value);
-  element.append(...children);
+  element.append(text, ...children.map(svg));
   return element;
 }
 
-const clip = (text, length) => (text.length > length ? `${text.slice(0, length - 1)}…` : text);
-
-/** Gives each node a size and a position. The server has chosen its column and its row. */
-function place(nodes, arrows, layout) {
-  const boxes = new Map(nodes.map((node) => {
-    const leaving = arrows.filter(({ from }) => from === node.id);
-    const entering = arrows.filter(({ to }) => to === node.id);
-    const height = Math.max(54, leaving.length * arrowHeight + 4, entering.length * headHeight + 10);
-    return [node.id, { node, leaving, entering, height, x: 0, y: 0 }];
-  }));
-  const columns = layout.map((ids) => ids.map((id) => boxes.get(id)));
-  const heights = columns.map((column) => column.reduce((sum, { height }) => sum + height + rowGap, -rowGap));
-  const tallest = Math.max(...heights);
-  columns.forEach((column, i) => {
-    let y = margin + (tallest - heights[i]) / 2;
-    for (const box of column) {
-      box.x = margin + i * (boxWidth + columnGap);
-      box.y = y;
-      y += box.height + rowGap;
-    }
-  });
-  const center = (id) => boxes.get(id).y + boxes.get(id).height / 2;
-  // Each arrow has a place of its own at both ends, in the order of the other ends.
-  const spread = (box, ends, other, size) => ends.toSorted((a, b) => center(a[other]) - center(b[other]))
-    .forEach((arrow, i) => { arrow[other === 'to' ? 'startY' : 'endY'] = box.y + box.height / 2 + (i - (ends.length - 1) / 2) * size; });
-  for (const box of boxes.values()) {
-    spread(box, box.leaving, 'to', arrowHeight);
-    spread(box, box.entering, 'from', headHeight);
-  }
-  return { boxes, width: 2 * margin + columns.length * (boxWidth + columnGap) - columnGap, height: 2 * margin + tallest };
+/** Returns the URL that a box links to: its service, or the list of its services if it has several. */
+function boxURL(node, calls) {
+  const services = [...new Set(calls.filter(({ to }) => to === node.id).map(({ intent }) => intent))];
+  if (!services.length) return null;
+  return services.length === 1 || !node.group ? serviceURL(services[0]) : `/ui/services?${new URLSearchParams({ path: node.group, q: node.name })}`;
 }
 
-/** Makes the box of a service a link to its page. The box of an app with several services opens their list. */
-function linkNode(drawn, { node, entering }) {
-  const services = [...new Set(entering.flatMap(({ calls }) => calls.map(({ intent }) => intent)))];
-  if (!services.length) return drawn;
-  const href = services.length === 1 || !node.group ? serviceURL(services[0]) : `/ui/services?${new URLSearchParams({ path: node.group, q: node.name })}`;
-  return svg('a', { href }, drawn);
-}
-
-function drawNode({ node, x, y, height }, groups) {
-  const count = (groups.find(({ name }) => name === node.clusters?.[0]) ?? node).clusters?.length ?? 0;
-  const below = node.kind === 'app' ? (count === 1 ? node.clusters[0] : `${count} clusters`)
-    : { anyApp: 'not declared as clients', plaintext: 'without an identity', outside: 'outside the mesh', host: 'outside the mesh' }[node.kind];
-  return svg('g', { class: `node ${node.kind}`, transform: `translate(${x} ${y})`, 'data-id': node.id },
-    svg('title', {}, [node.name, ...(node.clusters ?? [])].join('\n')),
-    svg('rect', { width: boxWidth, height, rx: 10 }),
-    svg('text', { x: 13, y: height / 2 - 4, class: 'name' }, clip(node.name, 17)),
-    svg('text', { x: 13, y: height / 2 + 14 }, clip(below, 22)));
-}
-
-/** The text on an arrow: the allowed calls, and their security. */
-function describe(calls) {
-  if (calls.some(({ ways }) => ways.some(({ notEvaluated }) => notEvaluated))) return ['not evaluated', ''];
-  const way = calls[0].ways[0];
-  const [first, ...others] = way.possible ? way.summary : ['calls fail', ...(way.problems ?? [])];
-  const hasMore = calls.length > 1 || calls[0].ways.length > 1;
-  return [first ?? `port ${calls[0].port}`, hasMore ? 'and in other ways' : others.filter((text) => !/^(goes to|passes)/.test(text)).join(', ')];
-}
-
-function drawArrow(arrow, boxes) {
-  const { startY, endY } = arrow;
-  const startX = boxes.get(arrow.from).x + boxWidth;
-  const endX = boxes.get(arrow.to).x - 5;
-  const isForward = endX > startX;
-  const bendX = startX + textWidth;
-  const bend = isForward ? (endX - bendX) * 0.6 : 80;
-  const path = `M${startX} ${startY}H${bendX}C${bendX + bend} ${startY} ${endX - bend} ${endY} ${endX} ${endY}`;
-  const isPossible = arrow.calls.some(({ ways }) => ways.some(({ possible }) => possible));
-  const gateways = new Set(arrow.calls.flatMap(({ ways }) => ways.flatMap((way) => way.gateways ?? [])));
-  const [above, below] = describe(arrow.calls);
-  return svg('g', { class: `arrow ${isPossible ? 'possible' : 'impossible'}`, 'data-from': arrow.from, 'data-to': arrow.to },
-    svg('path', { d: path, 'marker-end': `url(#${isPossible ? 'head' : 'head-impossible'})` }),
-    ...(gateways.size ? [svg('path', { class: 'gateway', d: `M${bendX - 13} ${startY}l4 -7h8l4 7l-4 7h-8z` }, svg('title', {}, `through gateways: ${[...gateways].join(', ')}`))] : []),
-    svg('text', { x: startX + 9, y: startY - 6 }, clip(above, gateways.size ? 25 : 28)), svg('text', { x: startX + 9, y: startY + 14 }, clip(below, 28)));
-}
-
-/** Returns a drawing of a graph, as GET /v2/traffic answers it. */
-export function drawGraph({ nodes, calls, columns, clusterGroups = [] }) {
-  const arrows = Object.entries(Object.groupBy(calls, ({ from, to }) => JSON.stringify([from, to])))
-    .map(([ends, group]) => ({ from: JSON.parse(ends)[0], to: JSON.parse(ends)[1], calls: group }));
-  const { boxes, width, height } = place(nodes, arrows, columns);
-  const head = (id) => svg('marker', { id, viewBox: '0 0 8 8', refX: 6, refY: 4, markerWidth: 7, markerHeight: 7, orient: 'auto' }, svg('path', { d: 'M0 0L8 4L0 8z' }));
-  const drawing = svg('svg', { class: 'graph', viewBox: `0 0 ${width} ${height}`, width, height, role: 'group', 'aria-label': 'Who calls whom. The list below says the same.' },
-    svg('defs', {}, head('head'), head('head-impossible')),
-    ...arrows.map((arrow) => drawArrow(arrow, boxes)), ...[...boxes.values()].map((box) => linkNode(drawNode(box, clusterGroups), box)));
-  drawing.style.minWidth = `${0.75 * width}px`; // smaller texts are hard to read, so it scrolls
-  // Only the arrows of the node under the pointer, or with the focus, stay clear.
-  const highlight = (node) => {
-    const id = node?.dataset.id;
-    for (const arrow of drawing.querySelectorAll('.arrow')) arrow.classList.toggle('faded', Boolean(id) && arrow.dataset.from !== id && arrow.dataset.to !== id);
+/** Returns the drawing with links on its boxes. Hovering over or focusing a box fades the unrelated arrows. */
+function interactiveDrawing({ drawing, nodes, calls }) {
+  const root = svg(drawing);
+  root.setAttribute('role', 'group');
+  root.setAttribute('aria-label', 'Call graph. The table below lists the same calls.');
+  const highlight = (box) => {
+    const id = box?.dataset.id;
+    for (const arrow of root.querySelectorAll('.arrow')) arrow.classList.toggle('faded', Boolean(id) && arrow.dataset.from !== id && arrow.dataset.to !== id);
   };
-  drawing.addEventListener('pointerover', (event) => highlight(event.target.closest('.node')));
-  for (const link of drawing.querySelectorAll('a')) { // a listener on the drawing would make it a stop of the Tab key
-    link.addEventListener('focus', () => highlight(link.firstChild));
+  root.addEventListener('pointerover', (event) => highlight(event.target.closest('.node')));
+  for (const box of root.querySelectorAll('.node')) {
+    const href = boxURL(nodes.find(({ id }) => id === box.dataset.id), calls);
+    if (!href) continue;
+    const link = svg({ name: 'a', attributes: { href } });
+    box.replaceWith(link);
+    link.append(box);
+    // A focus listener on the root element would make the root a tab stop.
+    link.addEventListener('focus', () => highlight(box));
     link.addEventListener('blur', () => highlight(null));
   }
-  return drawing;
+  return root;
+}
+
+function wayBadge({ possible, notEvaluated }) {
+  if (notEvaluated) return h('span.badge.Pending', icon('warning'), 'Not evaluated');
+  return possible ? h('span.badge.InSync', icon('check'), 'Allowed') : h('span.badge.Rejected', icon('cross'), 'Fails');
+}
+
+/** Returns a table with one row for each call, or several rows if the call differs between clusters. */
+function callTable({ nodes, calls }) {
+  const names = new Map(nodes.map(({ id, name }) => [id, name]));
+  return table('Calls', ['Call', 'From', 'Result', 'Details'], calls.flatMap((call) => call.ways.map((way) => h('tr',
+    h('th', { scope: 'row' }, `${names.get(call.from)} → `, h('a', { href: serviceURL(call.intent) }, `${call.host}:${call.port}`)),
+    h('td', way.clusters.map(shortName).join(', '), call.identity && h('div.hint', `as ${call.identity}`)),
+    h('td', wayBadge(way)),
+    h('td.words.faint', [...way.summary, ...(way.problems ?? [])].join(', '))))));
+}
+
+/** Returns a cluster group whose members are rendered only when it is expanded, because there may be thousands. */
+function groupItem({ name, clusters }) {
+  const members = h('p.faint');
+  const item = h('details', h('summary', name), members);
+  item.addEventListener('toggle', () => { members.textContent = clusters.map(shortName).join(', '); }, { once: true });
+  return item;
+}
+
+export async function render({ main, query, signal }) {
+  const group = await groupSelect(query.get('path'), signal);
+  const cluster = h('input', { type: 'search', id: 'cluster', list: 'clusters', value: shortName(query.get('cluster') ?? ''), placeholder: 'All', autocomplete: 'off' });
+  const clusters = h('datalist', { id: 'clusters' });
+  const summary = h('p.summary', { role: 'status' });
+  const content = h('div.fields');
+  let isFitted = false;
+  fill(main, h('h1', 'Call graph'), summary,
+    h('div.tools.filters', h('label', { for: 'group' }, 'Group'), group, h('label', { for: 'cluster' }, 'Cluster'), cluster, clusters), content);
+
+  const drawingPanel = (graph) => {
+    if (!graph.drawing) return h('p.notice', 'The graph is too large to draw. Select a group or a cluster.');
+    const region = h('div.drawing.scroll', { tabindex: 0, role: 'region', 'aria-label': 'Drawing, scrollable' }, interactiveDrawing(graph));
+    const zoom = h('button.quiet', { type: 'button', onclick: () => setFitted(!isFitted) });
+    const setFitted = (value) => {
+      isFitted = value;
+      region.firstChild.style.minWidth = isFitted ? '' : `${minReadableScale * graph.drawing.attributes.width}px`;
+      zoom.textContent = isFitted ? 'Zoom in' : 'Fit to width';
+    };
+    setFitted(isFitted);
+    return h('div.panel', h('p.legend', h('span', 'Point at an app to highlight its calls. A dashed red arrow is a call that fails.'), zoom), region);
+  };
+
+  let shown;
+  let hasNote = false;
+  const filters = () => new URLSearchParams(Object.entries({ path: group.value, cluster: cluster.value }).filter(([, value]) => value));
+  const load = async () => {
+    const parameters = filters();
+    if (cluster.value) parameters.set('cluster', qualifiedName(cluster.value));
+    parameters.set('drawing', true);
+    try {
+      const graph = await get(`/v2/traffic?${parameters}`, signal);
+      const text = JSON.stringify(graph);
+      if (text === shown) return;
+      shown = text;
+      hasNote = Boolean(graph.note);
+      summary.textContent = graph.calls.length ? `${count(graph.calls.length, 'call')} between ${count(graph.nodes.length, 'app or host', 'apps and hosts')}`
+        : 'There are no calls, because no service has a client.';
+      fill(content, hasNote && h('p.notice.warned', icon('warning'), h('span', `${sentence(graph.note)}.`)),
+        graph.calls.length > 0 && [drawingPanel(graph), panel('Calls', callTable(graph))],
+        graph.clusterGroups && panel('Cluster groups', graph.clusterGroups.map(groupItem)));
+    } catch (error) {
+      if (signal.aborted) return;
+      shown = null;
+      fill(summary);
+      fill(content, failure(error));
+    }
+  };
+  const applyFilters = () => {
+    history.replaceState(null, '', filters().size ? `?${filters()}` : location.pathname);
+    load();
+  };
+  group.addEventListener('change', applyFilters);
+  cluster.addEventListener('change', applyFilters);
+  cluster.addEventListener('focus', () => fill(clusters, [...fleet.clusters.keys()].sort(compareNames).map((value) => h('option', { value }))), { once: true });
+  let { revision } = fleet;
+  onFleetChange(() => {
+    if (fleet.revision === revision && !hasNote) return; // a cluster that is behind can catch up without a new revision
+    ({ revision } = fleet);
+    load();
+  }, signal);
+  await load();
 }

@@ -1,14 +1,15 @@
-// The page Join: it adds a cluster, makes tokens for many sites, and lets an admin decide on the
-// agents that wait.
+// The Join page, where an admin adds clusters, creates shared tokens, and approves or denies agents.
 
-import { clusterPath, get, request } from './api.js';
+import { get, request } from './api.js';
+import { clusterPath, defaultProvider, qualifiedName, shortName } from './clusternames.js';
 import { ago, count, failure, fill, h, icon, panel, sentence, table } from './dom.js';
+import { hasOtherProviders, whenLoaded } from './fleetstate.js';
 
 const refreshInterval = 3000;
 
 const post = (path, body) => request(path, { method: 'POST', ...body && { headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(body) } });
 
-/** Reads "a=b, c=d". The server validates the result. */
+/** Parses "a=b, c=d". The hub validates the result. */
 function parseLabels(text) {
   const pairs = text.split(/[\s,]+/).filter(Boolean).map((pair) => [pair.split('=')[0], pair.split('=').slice(1).join('=')]);
   return pairs.length ? Object.fromEntries(pairs) : undefined;
@@ -16,17 +17,17 @@ function parseLabels(text) {
 
 const problem = (error) => [failure(error), error.errors?.map(({ field, message }) => h('p.hint', [field, message].filter(Boolean).join(': ')))];
 
-/** Shows the script for a site. The server can't show its token again. */
+/** Shows the join script. The hub can't show the token in it again. */
 function script(token, note) {
   return [
-    h('p.notice.done', { role: 'status' }, icon('check'), h('span', `${note} Run the script at the site before ${new Date(token.expiresAt).toLocaleString()}. It is shown only once.`)),
+    h('p.notice.done', { role: 'status' }, icon('check'), h('span', `${note} Run this script against the cluster before ${new Date(token.expiresAt).toLocaleString()}. The script is shown only once.`)),
     token.warnings?.map((warning) => h('p.notice.warned', icon('warning'), h('span', sentence(warning)))),
     h('pre', { tabindex: 0 }, token.script),
     h('a', { download: 'join.sh', href: `data:text/plain;charset=utf-8,${encodeURIComponent(token.script)}` }, 'Download join.sh'),
   ];
 }
 
-/** Returns a form of text fields. submit gets their values, and returns the content to show. */
+/** Returns a form of text fields. submit receives their values, and returns the content to show. */
 function form(id, fields, action, submit) {
   const result = h('div');
   const onsubmit = async (event) => {
@@ -34,7 +35,7 @@ function form(id, fields, action, submit) {
     const values = Object.fromEntries([...new FormData(event.target)].map(([name, value]) => [name, value.trim()]).filter(([, value]) => value));
     fill(result, await submit(values).catch(problem));
   };
-  return h('form.fields', { onsubmit }, fields.map(([name, label, placeholder, more]) => h('div.field',
+  return h('form.inputs', { onsubmit }, fields.map(([name, label, placeholder, more]) => h('div.field',
     h('label', { for: `${id}-${name}` }, label), h('input', { id: `${id}-${name}`, name, placeholder, autocomplete: 'off', spellcheck: 'false', ...more }))),
   h('div', h('button.primary', { type: 'submit' }, action)), result);
 }
@@ -42,28 +43,29 @@ function form(id, fields, action, submit) {
 async function addCluster({ name, labels = '', gateway, ...spec }) {
   if (gateway) spec.gateways = [{ name: 'eastwestgateway', role: 'eastwest', addresses: gateway.split(/[\s,]+/) }];
   const hasRecord = labels || Object.keys(spec).length > 0;
-  const { body } = await post(`${clusterPath(name)}/add`, hasRecord ? { cluster: { metadata: { name: name.split('/')[1], labels: parseLabels(labels) }, spec } } : {});
-  return script(body, body.registered ? `${name} is registered.` : `${name} was registered already, and keeps its record.`);
+  const { body } = await post(`${clusterPath(name)}/add`, hasRecord ? { cluster: { metadata: { name: name.split('/').at(-1), labels: parseLabels(labels) }, spec } } : {});
+  return script(body, body.registered ? `${shortName(name)} is registered.` : `${shortName(name)} was already registered, so its cluster record is unchanged.`);
 }
 
 function requestTable({ requests, total }, act) {
-  if (!total) return h('p.faint', 'No agent waits for approval.');
+  if (!total) return h('p.faint', 'No agents are waiting for approval.');
   const rows = requests.map(({ cluster, key, reason, address, since, nameTaken, denied }) => {
-    const path = `/v2/join-requests/${cluster}/${key}`;
-    return h('tr', h('th', { scope: 'row' }, cluster), h('td', h('code', key)),
-      h('td',
+    const path = `/v2/join-requests/${qualifiedName(cluster)}/${key}`;
+    return h('tr', h('th', { scope: 'row' }, shortName(cluster)), h('td', h('code', key)),
+      h('td.decision',
         h('button', { type: 'button', onclick: () => act(() => post(`${path}/approve?replace=${Boolean(nameTaken)}`)) }, nameTaken ? 'Replace the agent of this cluster' : 'Approve'), ' ',
         denied ? 'Denied' : h('button', { type: 'button', onclick: () => act(() => post(`${path}/deny`)) }, 'Deny')),
-      h('td', sentence(reason), nameTaken && h('strong', ', and the cluster is registered already')), h('td', address), h('td', ago(since)));
+      h('td', sentence(reason), nameTaken && h('strong', ', and the cluster is already registered')), h('td', address), h('td', ago(since)));
   });
-  return [h('p.hint', 'Approve an agent only if its log at the site shows the same key. That revokes the earlier agents of its cluster.'),
-    table('Refused agents', ['Cluster', 'Key', 'Decision', 'Reason', 'Address', 'Since'], rows),
+  return [h('p.hint', 'Approve an agent only if its log shows the same key. Approval revokes all earlier agents of that cluster.'),
+    table('Join requests', ['Cluster', 'Key', 'Decision', 'Reason', 'Address', 'Since'], rows),
     total > requests.length && h('p.faint', `and ${count(total - requests.length)} more`)];
 }
 
 function tokenTable(tokens, act) {
-  return tokens.length > 0 && table('Shared tokens', ['ID', 'Provider', 'Labels', 'Expires', 'Action'], tokens.map(({ id, provider, labels, expiresAt }) => h('tr',
-    h('th', { scope: 'row' }, h('code', id)), h('td', provider), h('td', Object.entries(labels ?? {}).map((pair) => h('code.tag', pair.join('=')))),
+  const showsProvider = tokens.some(({ provider }) => provider !== defaultProvider);
+  return tokens.length > 0 && table('Shared tokens', ['ID', showsProvider && 'Provider', 'Labels', 'Expires', 'Action'].filter(Boolean), tokens.map(({ id, provider, labels, expiresAt }) => h('tr',
+    h('th', { scope: 'row' }, h('code', id)), showsProvider && h('td', provider), h('td', Object.entries(labels ?? {}).map((pair) => h('code.tag', pair.join('=')))),
     h('td', new Date(expiresAt).toLocaleString()),
     h('td', h('button', { type: 'button', onclick: () => act(() => request(`/v2/shared-tokens/${id}`, { method: 'DELETE' })) }, 'Revoke')))));
 }
@@ -73,7 +75,7 @@ export async function render({ main, signal }) {
   let shown;
   const load = async () => {
     const lists = await Promise.all([get('/v2/join-requests', signal), get('/v2/shared-tokens', signal)]);
-    if (shown === JSON.stringify(lists)) return; // the buttons keep their focus
+    if (shown === JSON.stringify(lists)) return; // rendering again would take the focus from the buttons
     shown = JSON.stringify(lists);
     fill(requests, requestTable(lists[0], act));
     fill(tokens, tokenTable(lists[1], act));
@@ -81,20 +83,20 @@ export async function render({ main, signal }) {
   const showProblem = (error) => signal.aborted || fill(outcome, problem(error));
   const act = (send) => send().then(() => fill(outcome)).then(load).catch(showProblem);
   const createToken = async ({ labels = '', ...spec }) => {
-    const { body } = await post('/v2/shared-tokens', { spec: { ...spec, labels: parseLabels(labels) } });
+    const { body } = await post('/v2/shared-tokens', { spec: { provider: defaultProvider, ...spec, labels: parseLabels(labels) } });
     load().catch(showProblem);
     return script(body, `The shared token has the ID ${body.id}.`);
   };
 
-  await load();
-  fill(main, h('div.fields', h('h1', 'Join'), outcome, panel('Waiting agents', requests),
+  await Promise.all([load(), whenLoaded(signal)]);
+  fill(main, h('div.fields', h('h1', 'Join clusters'), outcome, panel('Waiting agents', requests),
     panel('Add a cluster', form('add', [
-      ['name', 'Name', 'edge/shop-1', { required: true, pattern: '[^\\/]+\\/[^\\/]+' }], ['labels', 'Labels', 'tier=shop'], ['network', 'Network', 'the name of the cluster'],
-      ['region', 'Region'], ['zone', 'Zone'], ['trustDomain', 'Trust domain', 'cluster.local'], ['gateway', 'Addresses of the east-west gateway', 'none'],
+      ['name', 'Name', 'shop-1', { required: true, pattern: '[^\\/]+(\\/[^\\/]+)?' }], ['labels', 'Labels', 'tier=shop'], ['network', 'Network', 'same as the name'],
+      ['region', 'Region'], ['zone', 'Zone'], ['trustDomain', 'Trust domain', 'cluster.local'], ['gateway', 'East-west gateway addresses', 'none'],
     ], 'Add the cluster', addCluster)),
-    panel('Tokens for many sites', tokens, form('shared', [
-      ['provider', 'Provider', 'edge', { required: true }], ['labels', 'Site labels', 'tier=shop'],
-      ['trustDomainSuffix', 'Suffix of the trust domains', 'none'], ['validFor', 'Valid for', '168h'],
+    panel('Shared tokens', h('p.hint', 'Many clusters can join with one shared token. You approve each of their agents on this page.'), tokens, form('shared', [
+      ...hasOtherProviders() ? [['provider', 'Provider', defaultProvider]] : [], ['labels', 'Cluster labels', 'tier=shop'],
+      ['trustDomainSuffix', 'Trust domain suffix', 'none'], ['validFor', 'Valid for', '168h'],
     ], 'Create a shared token', createToken))));
   const timer = setInterval(() => load().catch(showProblem), refreshInterval);
   signal.addEventListener('abort', () => clearInterval(timer));

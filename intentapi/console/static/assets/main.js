@@ -1,4 +1,4 @@
-// Chooses the page for the URL, and keeps the frame around it.
+// Routes each URL to its page, and renders the header that all pages share.
 
 import { get } from './api.js';
 import { ago, count, fill, failure, h, icon } from './dom.js';
@@ -7,10 +7,11 @@ import { finishRedirect, signOut, token } from './signin.js';
 
 const pages = [
   { path: '', name: 'Fleet', load: () => import('./fleet.js') },
-  { path: 'edges', load: () => import('./edge.js') },
+  { path: 'clusters', load: () => import('./cluster.js') },
   { path: 'rollouts', load: () => import('./rollout.js') },
   { path: 'services', name: 'Services', load: () => import('./services.js') },
   { path: 'service', load: () => import('./service.js') },
+  { path: 'graph', name: 'Graph', load: () => import('./graph.js') },
   { path: 'why', name: 'Why', load: () => import('./why.js') },
   { path: 'join', name: 'Join', load: () => import('./join.js') },
   { path: 'deletion', load: () => import('./delivery.js') },
@@ -29,7 +30,7 @@ async function show(isFirst) {
   const [first, ...rest] = location.pathname.slice('/ui/'.length).split('/').map(decodeURIComponent);
   const page = pages.find(({ path }) => path === first) ?? pages[0];
   fill(navigation, pages.filter(({ name }) => name).map(({ path, name }) => h('a', {
-    href: `/ui/${path}`, 'aria-current': path === page.path || path === { edges: '', service: 'services' }[page.path] ? 'page' : null,
+    href: `/ui/${path}`, 'aria-current': path === page.path || path === { clusters: '', service: 'services', rollouts: 'activity', deletion: 'activity' }[page.path] ? 'page' : null,
   }, name)));
   document.title = `${page.name ?? rest.join('/')} · Meshwright`;
   try {
@@ -43,7 +44,7 @@ async function show(isFirst) {
   if (!isFirst && !signal.aborted) main.focus({ preventScroll: true });
 }
 
-/** Goes to a URL of the console without loading the page again. */
+/** Navigates within the console without reloading the document. */
 function go(url) {
   history.pushState(null, '', url);
   scrollTo(0, 0);
@@ -58,26 +59,26 @@ document.addEventListener('click', (event) => {
 });
 addEventListener('popstate', () => show(false));
 
-/** Says when the page does not show the present. */
+/** Shows a banner while the page may be out of date. */
 function showConnection() {
   const bar = document.getElementById('connection');
   if (fleet.isConnected && !fleet.silentMembers.length) {
     lost = null;
     fill(bar);
   } else if (fleet.isConnected) {
-    fill(bar, h('p', icon('warning'), `${fleet.silentMembers.join(', ')} ${fleet.silentMembers.length === 1 ? 'does' : 'do'} not answer: edges that are connected there may be shown as disconnected.`));
+    fill(bar, h('p', icon('warning'), `${fleet.silentMembers.join(', ')} ${fleet.silentMembers.length === 1 ? 'is' : 'are'} not responding. Clusters that are connected there may appear disconnected.`));
   } else if (fleet.error) {
     fill(bar, h('p', icon('warning'), fleet.error.message));
   } else if (fleet.isLoaded && !lost) {
     lost = new Date();
-    fill(bar, h('p', icon('warning'), h('span', 'This server does not answer. The page shows the state from ', ago(lost), ', and tries again.')));
+    fill(bar, h('p', icon('warning'), h('span', 'This node is not responding. The page was last updated ', ago(lost), '. Reconnecting…')));
   }
 }
-let lost = null; // since when the server does not answer
+let lost = null; // the time at which the connection was lost
 
 async function showCaller() {
   const caller = await get('/v2/caller');
-  const roles = caller.roles.map(({ role, project, cluster }) => [role, project === '*' ? 'of all projects' : project ?? cluster].filter(Boolean).join(' '));
+  const roles = caller.roles.map(({ role, project, cluster }) => [role, project === '*' ? 'in all projects' : project ?? cluster].filter(Boolean).join(' '));
   fill(document.getElementById('caller'),
     caller.name && h('span.who', { title: roles.join(', ') || 'no role' }, h('b', caller.name), h('span', roles.length > 2 ? count(roles.length, 'role') : roles.join(', ') || 'no role')),
     token() && h('button.quiet', { type: 'button', onclick: signOut }, 'Sign out'));

@@ -1,5 +1,6 @@
 // The effect of a change on calls, and on the objects of each cluster.
 
+import { shortName } from './clusternames.js';
 import { fill, h, icon } from './dom.js';
 import { toYAML } from './yaml.js';
 
@@ -16,7 +17,7 @@ export function clusterPlan({ cluster, added, changed, removed }) {
   const counts = [added.length && `${added.length} added`, changed.length && `${changed.length} changed`, removed.length && `${removed.length} removed`].filter(Boolean).join(', ');
   const fullName = ({ namespace, name }) => [namespace, name].filter(Boolean).join('/');
   const content = h('ul');
-  const details = h('details', h('summary', h('b', cluster), h('span.faint', counts)), content);
+  const details = h('details', h('summary', h('b', shortName(cluster)), h('span.faint', counts)), content);
   const item = (sign, word, kind, name, value) => h('li', h('span.sign', { 'aria-label': word, role: 'img' }, sign), h('b', kind), ` ${name}`, value && h('pre', { tabindex: 0 }, toYAML(value)));
   details.addEventListener('toggle', () => {
     if (content.firstChild) return;

@@ -1,10 +1,10 @@
-// The page of one service, or of an external one.
+// The page for one service or external service.
 
 import { changeItems } from './activity.js';
 import { get } from './api.js';
 import { callersPanel, readCallers, whyURL } from './callers.js';
 import { deliveryPanel } from './delivery.js';
-import { failure, fill, h, panel, sentence } from './dom.js';
+import { ago, failure, fill, h, panel, sentence } from './dom.js';
 import { describePath, operationPath } from './intents.js';
 import { warningList } from './plan.js';
 import { documentPanel, healthOf, keepCurrent, readRow, stateOf, whenChanged } from './table.js';
@@ -12,33 +12,31 @@ import { documentPanel, healthOf, keepCurrent, readRow, stateOf, whenChanged } f
 const inHeading = ['Project', 'Group', 'Name', 'Sync', 'Health', 'Description'];
 
 const facts = ({ cells }) => h('dl.facts', Object.entries(cells).filter(([name, items]) => items.length && !inHeading.includes(name))
-  .map(([name, items]) => h('div', h('dt', name), h('dd', items.join(', ')))));
+  .map(([name, items]) => h('div', h('dt', name), h('dd', name === 'Updated' ? ago(items[0]) : items.join(', ')))));
 
 export async function render({ main, query, signal }) {
   const path = query.get('path') ?? '';
   const { kind, noun, name, place } = describePath(path);
-  if (!/^\/v2\/projects\/[\w./-]+$/.test(path) || !['InboundIntent', 'OutboundIntent'].includes(kind)) throw new Error('this address names no service');
+  if (!/^\/v2\/projects\/[\w./-]+$/.test(path) || !['InboundIntent', 'OutboundIntent'].includes(kind)) throw new Error('this URL does not refer to a service');
   document.title = `${name} · Meshwright`;
   const [head, text, calls, delivery, changes] = Array.from({ length: 5 }, () => h('div'));
   fill(main, h('p', h('a', { href: '/ui/services' }, 'Services'), h('span.faint', ` / ${place}`)), h('h1', sentence(`${noun} ${name}`)), head,
     h('div.columns', h('div', text, calls), h('div', delivery, changes)));
 
-  // Each part shows its own failure, and never keeps an old answer in its place.
+  // Each section shows its own error, which replaces any stale content.
   const part = (element, read, show) => {
     const update = whenChanged((value) => fill(element, value instanceof Error ? failure(value) : show(value)));
     return async () => update(await read().catch((error) => error));
   };
-  let exists = false;
   const showDocument = whenChanged((yaml) => fill(text, yaml && documentPanel(yaml)));
   const readOwnRow = async () => {
-    const row = await readRow(kind, path, signal).catch((error) => error) ?? new Error(`there is no ${noun} ${name} that you may read`);
-    exists = !(row instanceof Error);
+    const row = await readRow(kind, path, signal).catch((error) => error) ?? new Error(`${noun} "${name}" not found, or you don't have permission to read it`);
     showDocument(row.document ?? null);
     return row;
   };
   const loadHead = part(head, readOwnRow, (row) => [h('p.summary', stateOf(row), ' ', healthOf(row), ' ', row.cells.Description), facts(row),
     h('p.links', h('a', { href: whyURL({ service: path }) }, 'Explain a call'))]);
-  const parts = [ // a deleted service has no calls, but may still be in force
+  const parts = [ // a deleted service has no calls, but may still be in effect
     part(calls, () => readCallers(path, signal), callersPanel),
     part(delivery, async () => ({ ...await get(operationPath('status', path), signal), revision: 0 }),
       (status) => [warningList(status.warnings.map(({ message }) => message)), deliveryPanel(status)]),

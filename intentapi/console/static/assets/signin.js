@@ -1,34 +1,34 @@
-// Gets and keeps the token of this tab. If the server has an OIDC provider, the user signs in there
+// Obtains and stores this tab's token. If the hub has an OIDC provider, the user signs in there
 // (authorization code with PKCE). Otherwise the user pastes a token.
 
 import { h, fill } from './dom.js';
 
 const tokenKey = 'meshwright-token';
-const attemptKey = 'meshwright-sign-in'; // the state of a redirect that is under way
+const attemptKey = 'meshwright-sign-in'; // the state of a redirect in progress
 const signedOutKey = 'meshwright-signed-out';
 const callback = new URL('/ui/callback', location.origin);
 
-let renewal = null; // the form that renews the token; it stays in memory, because it outlives the token
+let renewal = null; // the request with the refresh token, which is long-lived and therefore kept only in memory
 let renewedAt = 0;
-let failure = null; // why the last redirect brought no token
+let failure = null; // the reason why the last sign-in failed
 let signingIn = null; // resolves when there is a new token
 
-/** Returns the token of this tab. */
+/** Returns this tab's token. */
 export const token = () => sessionStorage.getItem(tokenKey);
 
-/** Forgets the token, and starts again. */
+/** Deletes the token, and reloads the console. */
 export function signOut() {
   sessionStorage.removeItem(tokenKey);
   sessionStorage.setItem(signedOutKey, 'true');
   location.assign('/ui/');
 }
 
-/** Gets a new token. The reason says why the server has refused the old one. */
+/** Obtains a new token. The reason says why the hub rejected the previous token. */
 export function signIn(reason) {
   signingIn ??= (async () => {
     if (await renew()) return;
     const response = await fetch('/v2/login', { cache: 'no-store' });
-    if (!response.ok && response.status !== 404) throw new Error(`the server answered ${response.status}`);
+    if (!response.ok && response.status !== 404) throw new Error(`the hub returned status ${response.status}`);
     await showDialog(response.ok ? await response.json() : null, failure ?? reason);
   })().finally(() => { signingIn = null; });
   return signingIn;
@@ -53,9 +53,9 @@ function showDialog(login, reason) {
     const show = (text) => fill(dialog, h('form', { onsubmit: submit },
       h('h1', { id: 'sign-in-title' }, 'Sign in'),
       notice(text),
-      login ? h('p.hint', `You sign in at ${new URL(login.issuer).host}, and come back to this page.`) : [
+      login ? h('p.hint', `You will sign in at ${new URL(login.issuer).host}, and then return to this page.`) : [
         h('label', { for: 'token' }, 'Token'), input,
-        h('p.hint', { id: 'token-help' }, 'A token of your identity provider. This tab keeps it until you close it. With a client certificate in your browser you need none.'),
+        h('p.hint', { id: 'token-help' }, 'Paste a token from your identity provider. The token is kept until you close this tab. If your browser has a client certificate, you do not need a token.'),
       ],
       h('button.primary', { type: 'submit' }, 'Sign in')));
     show(reason);
@@ -72,17 +72,17 @@ const readClaims = (jwt) => JSON.parse(atob(jwt.split('.')[1].replaceAll('-', '+
 /** Sends a request to the provider, and returns its JSON. */
 async function askProvider(url, options) {
   const response = await fetch(url, { ...options, credentials: 'omit', cache: 'no-store' }).catch(() => {
-    throw new Error(`${url} can't be reached. It must have the origin of the issuer, and allow requests from ${location.origin} (CORS).`);
+    throw new Error(`${url} can't be reached. It must have the same origin as the issuer, and allow requests from ${location.origin} (CORS).`);
   });
   const body = await response.json().catch(() => ({}));
-  if (!response.ok) throw new Error(`The provider answered: ${body.error_description ?? body.error ?? response.status}`);
+  if (!response.ok) throw new Error(`The identity provider returned an error: ${body.error_description ?? body.error ?? response.status}`);
   return body;
 }
 
-/** Leaves the console for the provider's page. */
+/** Redirects the browser to the provider's sign-in page. */
 async function redirect({ issuer, clientId, scopes }) {
   const provider = await askProvider(`${issuer.replace(/\/$/, '')}/.well-known/openid-configuration`);
-  if (provider.issuer !== issuer) throw new Error(`The provider calls itself ${provider.issuer}, and the server calls it ${issuer}.`);
+  if (provider.issuer !== issuer) throw new Error(`The identity provider reports the issuer ${provider.issuer}, but the hub is configured with ${issuer}.`);
   const attempt = { issuer, clientId, endpoint: provider.token_endpoint, state: random(), nonce: random(), verifier: random(), page: location.href };
   const url = new URL(provider.authorization_endpoint);
   for (const [name, value] of Object.entries({
@@ -95,12 +95,12 @@ async function redirect({ issuer, clientId, scopes }) {
     code_challenge: base64url(await crypto.subtle.digest('SHA-256', new TextEncoder().encode(attempt.verifier))),
     code_challenge_method: 'S256',
   })) url.searchParams.set(name, value);
-  if (sessionStorage.getItem(signedOutKey)) url.searchParams.set('prompt', 'login'); // the provider still knows the last user
+  if (sessionStorage.getItem(signedOutKey)) url.searchParams.set('prompt', 'login'); // the previous user still has a session at the provider
   sessionStorage.setItem(attemptKey, JSON.stringify(attempt));
   location.assign(url);
 }
 
-/** Takes the provider's answer from the URL, if it has one, and restores the URL of the page that the user has left. */
+/** Completes a sign-in if the URL contains the provider's response, and restores the URL of the page where the sign-in began. */
 export async function finishRedirect() {
   if (location.pathname !== callback.pathname) return;
   const answer = new URLSearchParams(location.search);
@@ -109,9 +109,9 @@ export async function finishRedirect() {
   history.replaceState(null, '', attempt?.page ?? '/ui/');
   try {
     if (!attempt || answer.get('state') !== attempt.state || (answer.get('iss') ?? attempt.issuer) !== attempt.issuer) {
-      throw new Error('The answer belongs to no sign-in that this tab has started. Sign in again.');
+      throw new Error('The response does not match a sign-in that was started in this tab. Sign in again.');
     }
-    if (answer.has('error')) throw new Error(`The provider answered: ${answer.get('error_description') ?? answer.get('error')}`);
+    if (answer.has('error')) throw new Error(`The identity provider returned an error: ${answer.get('error_description') ?? answer.get('error')}`);
     await redeem(attempt.endpoint, {
       grant_type: 'authorization_code', client_id: attempt.clientId, code: answer.get('code'), code_verifier: attempt.verifier, redirect_uri: callback,
     }, attempt.nonce);
@@ -121,20 +121,20 @@ export async function finishRedirect() {
   }
 }
 
-/** Exchanges a code or a refresh token for an ID token. The server verifies the token's signature. */
+/** Exchanges a code or a refresh token for an ID token. The hub verifies the token's signature. */
 async function redeem(endpoint, form, nonce) {
   const tokens = await askProvider(endpoint, { method: 'POST', body: new URLSearchParams(form), redirect: 'error' });
-  if (!tokens.id_token || (nonce && readClaims(tokens.id_token).nonce !== nonce)) throw new Error('The provider has sent no ID token for this sign-in.');
+  if (!tokens.id_token || (nonce && readClaims(tokens.id_token).nonce !== nonce)) throw new Error('The identity provider did not return an ID token for this sign-in.');
   sessionStorage.setItem(tokenKey, tokens.id_token);
   const refreshToken = tokens.refresh_token ?? form.refresh_token;
   renewal = refreshToken && { endpoint, form: { grant_type: 'refresh_token', client_id: form.client_id, refresh_token: refreshToken } };
 }
 
-/** Renews the token if the provider has given a refresh token, and reports whether it has. */
+/** Renews the token if the provider issued a refresh token, and reports whether the renewal succeeded. */
 async function renew() {
   const last = renewal;
   renewal = null;
-  // If the server refuses a token that was just renewed, it would refuse the next one too.
+  // If the hub rejects a token that was just renewed, it would reject the next one too.
   if (!last || Date.now() < renewedAt + 10_000) return false;
   renewedAt = Date.now();
   return redeem(last.endpoint, last.form).then(() => true, () => false);

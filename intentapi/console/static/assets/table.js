@@ -1,12 +1,12 @@
-// Reads the tables of GET /v2/table/KIND, whose cells the server writes.
+// Reads tables from GET /v2/table/KIND. The hub formats their cells.
 
-import { get, request } from './api.js';
+import { get, nextPage, request } from './api.js';
 import { h, icon, panel, sentence } from './dom.js';
 import { badge } from './fleet.js';
 import { healthKey } from './fleetstate.js';
 import { operationPath } from './intents.js';
 
-/** Gives each row its cells by the names of their columns. */
+/** Returns the rows, with each row's cells keyed by column name. */
 const nameCells = ({ columns, rows }) => rows.map((row) => ({ ...row, cells: Object.fromEntries(columns.map(({ name }, i) => [name, row.cells[i]])) }));
 
 /** Returns the rows of all pages. */
@@ -15,12 +15,12 @@ export async function readRows(kind, signal) {
   for (let next = `/v2/table/${kind}`; next;) {
     const { body, headers } = await request(next, { signal });
     rows.push(...nameCells(body));
-    next = /<([^>]+)>/.exec(headers.get('Link') ?? '')?.[1];
+    next = nextPage(headers);
   }
   return rows;
 }
 
-/** Returns the row of one object with its document, or undefined if the user can read no such object. */
+/** Returns the row of one object with its document, or undefined if the object doesn't exist or the user may not read it. */
 export async function readRow(kind, path, signal) {
   const row = nameCells(await get(`/v2/table/${kind}?${new URLSearchParams({ path })}`, signal)).find((found) => found.path === path);
   if (!row) return undefined;
@@ -28,37 +28,37 @@ export async function readRow(kind, path, signal) {
   return { ...row, document: body };
 }
 
-/** Shows the state of a row, and on how many clusters it has that state. */
+/** Shows a row's sync state, and the number of clusters that are in that state. */
 export function stateOf({ state, cells }) {
   const [text] = cells.Sync;
   return state ? [badge(state), h('span.faint', text.slice(state.length))] : h('span.badge.Unknown', icon('question'), sentence(text));
 }
 
-/** Shows the health of a row in the same way. */
+/** Shows a row's health, and the number of clusters that have that health. */
 export function healthOf({ cells: { Health: [text] } }) {
   if (!text) return null;
   const [state] = text.split(' ');
   return [badge(healthKey({ state })), h('span.faint', text.slice(state.length))];
 }
 
-/** Shows a document in the short form. */
+/** Shows an object's YAML document. */
 export const documentPanel = (yaml) => panel('Document', h('pre.document', { tabindex: 0 }, yaml),
-  h('p.hint', 'Keep it in a file, and store it with ', h('code', 'meshwright apply -f FILE'), '.'));
+  h('p.hint', 'To change this document, save it to a file, edit it, and run ', h('code', 'meshwright apply -f FILE'), '.'));
 
-const leastPause = 2000; // between two reads, in milliseconds
+const minPause = 2000; // between two reads, in milliseconds
 
 /**
- * Calls load now, and again and again until the signal aborts. An intent can reach an edge while the state of the edge
- * stays the same, so the fleet's events don't tell. The pause grows with the work of the server, and a hidden tab waits.
+ * Calls load now, and then repeatedly until the signal aborts. Pages poll because an intent can reach a cluster without
+ * causing an event in the fleet stream. The pause grows with the time that load takes, and a hidden tab doesn't poll.
  */
 export async function keepCurrent(load, signal) {
   if (signal.aborted) return;
   const start = performance.now();
   await load();
-  setTimeout(() => requestAnimationFrame(() => keepCurrent(load, signal)), Math.max(leastPause, 10 * (performance.now() - start)));
+  setTimeout(() => requestAnimationFrame(() => keepCurrent(load, signal)), Math.max(minPause, 10 * (performance.now() - start)));
 }
 
-/** Returns a function that calls show only with a value that differs from the last one, so that the focus stays. */
+/** Returns a function that calls show only when its argument has changed, because rendering loses the focus. */
 export function whenChanged(show) {
   let shown;
   return (value) => {

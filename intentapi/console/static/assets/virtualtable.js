@@ -1,14 +1,14 @@
-// A table that has elements only for the rows in view, so that thousands of rows are as fast
-// as ten. Screen readers hear the real number of rows.
+// A table that creates elements only for the visible rows, so that it stays fast with thousands
+// of rows. Screen readers still announce the total number of rows.
 
 import { h } from './dom.js';
 
-const overscan = 8; // rows above and below the view, so that the Tab key always finds a next one
+const overscan = 8; // extra rows above and below the visible ones, so that the Tab key can always reach the next row
 
 export class VirtualTable {
   /**
    * @param {string} label names the table
-   * @param {string[]} heads of the columns
+   * @param {string[]} heads are the column headings
    * @param {(item: object) => string} key identifies an item
    * @param {(item: object) => Element[]} render returns the cells of an item
    */
@@ -20,7 +20,7 @@ export class VirtualTable {
     this.element = h('div.virtual', { tabindex: 0, role: 'region', 'aria-label': `${label}, scrollable` }, this.table);
   }
 
-  /** Follows scrolling and resizing until the signal aborts. */
+  /** Updates the rows on scrolling and resizing until the signal aborts. */
   listen(signal) {
     const update = () => this.update();
     this.element.addEventListener('scroll', update, { passive: true, signal });
@@ -29,7 +29,7 @@ export class VirtualTable {
     signal.addEventListener('abort', () => observer.disconnect());
   }
 
-  /** Shows other items. Rows of items that have not changed stay as they are. */
+  /** Replaces the items. The rows of unchanged items are reused. */
   show(items) {
     this.items = items;
     this.table.setAttribute('aria-rowcount', items.length + 1);
@@ -56,7 +56,7 @@ export class VirtualTable {
       }
       row.element.setAttribute('aria-rowindex', i + 2);
       row.element.style.transform = `translateY(${i * rowHeight}px)`;
-      // The order of the elements is that of the Tab key. Moving an element would take its focus.
+      // The DOM order is the tab order. Move an element only if necessary, because it loses the focus.
       const next = previous ? previous.nextSibling : this.body.firstChild;
       if (next !== row.element) this.body.insertBefore(row.element, next);
       previous = row.element;

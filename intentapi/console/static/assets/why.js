@@ -1,7 +1,8 @@
-// The page Why: says whether a call succeeds, and why. Its URL has the whole question.
+// The Why page, which explains whether a call is allowed. The URL contains the whole query, so it can be shared.
 
 import { get } from './api.js';
 import { callersPanel, describe, readCallers, verdictBadge, whyURL } from './callers.js';
+import { clusterLink, qualifiedName, shortName } from './clusternames.js';
 import { count, failure, fill, h, icon, panel, sentence, table } from './dom.js';
 import { badge } from './fleet.js';
 import { fleet, healthKey } from './fleetstate.js';
@@ -11,13 +12,12 @@ import { keepCurrent, readRows, whenChanged } from './table.js';
 const parameters = ['client', 'service', 'cluster', 'port', 'method', 'path'];
 const isPath = (service) => service.startsWith('/');
 const fullName = (path) => describePath(path).fullName;
-const clusterLink = (cluster) => h('a', { href: `/ui/edges/${cluster}` }, cluster);
 
-/** Returns the path of the service that the user has named. Any other text is a host. */
+/** Returns the path of the service that the user typed. Text that matches no service is treated as a host name. */
 function findService(text, paths) {
   const found = paths.filter((path) => `/${fullName(path)}`.endsWith(`/${text}`));
-  if (found.length > 1) throw new Error(`several services have this name: choose one of ${found.map(fullName).join(', ')}`);
-  if (!found.length && !text.includes('.')) throw new Error(`there is no service ${text} that you may read`);
+  if (found.length > 1) throw new Error(`several services have this name: specify one of ${found.map(fullName).join(', ')}`);
+  if (!found.length && !text.includes('.')) throw new Error(`service "${text}" not found, or you don't have permission to read it`);
   return found[0] ?? text;
 }
 
@@ -27,7 +27,7 @@ function questionForm(question, { signal, go }) {
   const [services, clusters] = ['services', 'clusters'].map((id) => h('datalist', { id }));
   const problem = h('div');
   const shownService = isPath(question.service) ? fullName(question.service) : question.service;
-  let reading; // the paths of all services, which a link to an answer does not need
+  let reading; // the paths of all services, loaded only when the user edits the form
   const readServices = () => reading ??= readRows('services', signal).then((rows) => rows.map(({ path }) => path));
   const offer = (list, values) => fill(list, values.map((value) => h('option', { value })));
   const submit = async (event) => {
@@ -47,7 +47,7 @@ function questionForm(question, { signal, go }) {
       value: shownService, required: true, list: 'services',
       onfocus: () => readServices().then((paths) => offer(services, paths.map(fullName)), () => {}), // submit shows the error
     }),
-    field('cluster', 'Cluster of the client', { list: 'clusters', onfocus: () => offer(clusters, [...fleet.clusters.keys()]) }),
+    field('cluster', "Client's cluster", { list: 'clusters', onfocus: () => offer(clusters, [...fleet.clusters.keys()]) }),
     field('port', 'Port', { type: 'number', min: 1, max: 65535 }),
     field('method', 'Method', { placeholder: 'any' }),
     field('path', 'Path', { placeholder: 'any' }),
@@ -62,21 +62,21 @@ const hopTable = (label, hops) => table(label, ['Hop', 'Cluster', 'Verdict', 'Re
 
 function describeDestination({ cluster, alike, version, failover }) {
   return [
-    cluster ? `${failover ? 'On failover to' : 'To'} ${cluster}` : 'To no cluster',
-    alike && `and ${count(alike, 'cluster')} like it`,
+    cluster ? `${failover ? 'On failover to' : 'To'} ${shortName(cluster)}` : 'To no cluster',
+    alike && `and ${count(alike, 'similar cluster')}`,
     version && `with ${Object.entries(version).map(([key, value]) => `${key}=${value}`).join(', ')}`,
   ].filter(Boolean).join(' ');
 }
 
-function describeConfirmation({ cluster, revision, current, message, health }) {
-  const text = current ? 'has the current configuration' : `has confirmed revision ${revision}, and lacks later changes`;
+function describeAcknowledgment({ cluster, revision, current, message, health }) {
+  const text = current ? 'has the current configuration' : `has acknowledged revision ${revision}, but not the later changes`;
   return h('li', clusterLink(cluster), message ? `: ${message}.` : ` ${text}.`, ' ', badge(healthKey(health)));
 }
 
 function verdictSection(e) {
   const call = [e.method, `${e.host}${e.port ? `:${e.port}` : ''}${e.path ?? ''}`].filter(Boolean).join(' ');
   return h('section.panel', { 'aria-labelledby': 'verdict' },
-    h('h2', { id: 'verdict' }, verdictBadge(e.verdict), ` ${e.client} on ${e.cluster} calls ${call}`),
+    h('h2', { id: 'verdict' }, verdictBadge(e.verdict), ` ${e.client} on ${shortName(e.cluster ?? '')} calls ${call}`),
     h('p', describe(e.message)), decider(e), e.fix && h('p', h('b', 'Fix: '), e.fix),
     e.notes?.map((note) => h('p.notice.warned', icon('warning'), h('span', describe(note)))));
 }
@@ -88,8 +88,8 @@ function explanationPanels(e) {
     e.pending && panel('After the pending changes', h('p', verdictBadge(e.pending.verdict), ' ', describe(e.pending.message)),
       e.pending.hops?.length > 0 && hopTable('Hops that change', e.pending.hops)),
     e.document && panel('Document that allows the call', h('pre.document', { tabindex: 0 }, e.document),
-      h('p.hint', 'It revokes nothing. Store it with ', h('code', 'meshwright apply -f FILE'), '.')),
-    e.clusters.length > 0 && panel('Confirmed configuration', h('ul', e.clusters.map(describeConfirmation))),
+      h('p.hint', 'This document revokes no existing access. To apply it, save it to a file and run ', h('code', 'meshwright apply -f FILE'), '.')),
+    e.clusters.length > 0 && panel('Acknowledged configuration', h('ul', e.clusters.map(describeAcknowledgment))),
   ];
 }
 
@@ -97,20 +97,20 @@ export async function render(view) {
   const { main, query, signal } = view;
   const question = Object.fromEntries(parameters.map((name) => [name, query.get(name) ?? '']));
   const [verdict, details, callers] = [h('div', { role: 'status' }), h('div'), h('div')];
-  fill(main, h('h1', 'Why'), h('p.summary', 'Find out whether a call succeeds, by the configuration that the clusters have confirmed and the facts that they report.'),
+  fill(main, h('h1', 'Why is a call allowed or refused?'), h('p.summary', 'The answer is based on the configuration that the clusters have acknowledged, and on the facts that they report.'),
     h('div.why', questionForm(question, view), verdict, details, callers));
   if (!question.service) return;
 
-  // A failure replaces the last answer, which may no longer be true.
+  // An error replaces the previous answer, which may be stale.
   const showExplanation = whenChanged((e) => {
     fill(verdict, e instanceof Error ? failure(e) : verdictSection(e));
     fill(details, !(e instanceof Error) && explanationPanels(e));
   });
   const showCallers = whenChanged((answer) => fill(callers, answer instanceof Error ? failure(answer) : callersPanel(answer)));
   const hasCallers = isPath(question.service);
-  if (!question.client && !hasCallers) fill(verdict, h('p.notice', 'Name the client that calls this host.'));
+  if (!question.client && !hasCallers) fill(verdict, h('p.notice', 'Specify the client that calls this host.'));
   await keepCurrent(() => Promise.all([
-    question.client && get(whyURL(question).replace('/ui/', '/v2/'), signal).then(showExplanation, showExplanation),
+    question.client && get(whyURL({ ...question, cluster: question.cluster && qualifiedName(question.cluster) }).replace('/ui/', '/v2/'), signal).then(showExplanation, showExplanation),
     hasCallers && readCallers(question.service, signal).then(showCallers, showCallers),
   ]), signal);
 }

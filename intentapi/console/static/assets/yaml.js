@@ -1,4 +1,4 @@
-// Writes JSON values as YAML, the way people write it.
+// Formats JSON values as block-style YAML.
 
 const plain = /^[A-Za-z_/][\w ./@*-]*$/;
 const reserved = /^(?:true|false|null|yes|no|on|off|y|n)$/i;
@@ -10,7 +10,7 @@ function scalar(value) {
 
 const isEmpty = (value) => value === null || typeof value !== 'object' || Object.keys(value).length === 0;
 
-/** Returns a value as YAML. JSON strings are YAML strings, too, so nothing needs other quotes. */
+/** Returns a value as YAML. A string that needs quotes is written as a JSON string, which is valid YAML. */
 export function toYAML(value, indent = '') {
   if (isEmpty(value)) return `${indent}${scalar(value)}\n`;
   if (Array.isArray(value)) {

@@ -1,7 +1,7 @@
-// The page of one edge: its problems, the delivery of its configuration, and which objects
-// it has.
+// The page for one cluster: its problems, the delivery of its configuration, and its objects.
 
-import { clusterPath, get, request } from './api.js';
+import { get, request } from './api.js';
+import { clusterPath, qualifiedName, shortName } from './clusternames.js';
 import { ago, count, failure, fill, h, icon, panel, sentence, table } from './dom.js';
 import { badge, badges } from './fleet.js';
 import { fleet, messageOf, onFleetChange } from './fleetstate.js';
@@ -15,9 +15,9 @@ const objectName = ({ kind, namespace, name }) => `${kind} ${[namespace, name].f
 /** Returns the intents that an object was generated from. */
 const originsOf = (object) => object.metadata.annotations?.['meshwright.io/intents']?.split(/[\s,]+/) ?? [];
 
-const listIntents = (paths) => h('p.intents', paths.length === 1 ? 'Made from the ' : 'Made from ', paths.map((path, i) => [i > 0 && ', ', intentLink(path)]));
+const listIntents = (paths) => h('p.intents', paths.length === 1 ? 'Source: ' : 'Sources: ', paths.map((path, i) => [i > 0 && ', ', intentLink(path)]));
 
-/** Lists everything that keeps the edge from having its configuration, or makes its calls fail. */
+/** Lists the problems that keep the cluster from applying its configuration or that make its calls fail. */
 function findings(status, items) {
   const found = [];
   const add = (severity, title, message, intents = []) => found.push(h(`li.notice.${severity}`, icon(severity === 'refused' ? 'cross' : 'warning'),
@@ -28,14 +28,14 @@ function findings(status, items) {
     add('refused', `Istiod rejects the current ${kindOf(type.type)} objects`, type.rejected.message, [...new Set(named.flatMap(originsOf))]);
   }
   for (const { key, reason, denied } of status.joinRequests ?? []) {
-    add('refused', `The hub refuses the agent with the key ${key}`, [`${reason}. `, denied ? 'An admin has denied it.' : h('a', { href: '/ui/join' }, 'Approve or deny it.')]);
+    add('refused', `The hub has not admitted the agent with the key ${key}`, [`${sentence(reason)}. `, denied ? 'An admin denied the request.' : h('a', { href: '/ui/join' }, 'Approve or deny the request.')]);
   }
   const { agent, installer, ignoredFields } = status;
-  if (ignoredFields) add('warned', `The installer's change to ${ignoredFields.join(', ')} was ignored`, "An admin can update the cluster's record, or allow the change in the installer's role binding.");
-  if (agent?.heldBack) add('refused', 'The agent keeps an older configuration', agent.heldBack);
-  for (const object of agent?.hold?.objects ?? []) add('warned', `${objectName(object)} would be ${object.effect} by the held update`);
+  if (ignoredFields) add('warned', `The installer's change to ${ignoredFields.join(', ')} was ignored`, "An admin can update the cluster record, or allow the change in the installer's role binding.");
+  if (agent?.heldBack) add('refused', 'The agent has paused updates', agent.heldBack);
+  for (const object of agent?.hold?.objects ?? []) add('warned', `${objectName(object)} would be ${object.effect} by the paused update`);
   for (const object of agent?.unused ?? []) add('refused', `Istiod does not use ${objectName(object)}`, object.message, originsOfNamed(items, object));
-  for (const object of agent?.surplusObjects ?? []) add('warned', `Istiod has the surplus ${objectName(object)}`, object.message);
+  for (const object of agent?.surplusObjects ?? []) add('warned', `Istiod has an extraneous object: ${objectName(object)}`, object.message);
   if (installer?.state === 'Rejected') {
     for (const object of installer.objects) add('refused', `The installer could not apply ${objectName(object)}`, object.message, originsOfNamed(items, object));
   }
@@ -43,9 +43,9 @@ function findings(status, items) {
   for (const repair of installer?.repairs ?? []) add('warned', `${objectName(repair)} was repaired`, `${repair.message}, and restored at ${repair.at}`, originsOfNamed(items, repair));
   for (const { level, check, message, fix, intent } of status.findings ?? []) {
     found.push(h(`li.notice.${{ Error: 'refused', Info: 'plain' }[level] ?? 'warned'}`, icon({ Error: 'cross', Progressing: 'clock', Unknown: 'question', Info: 'dot' }[level] ?? 'warning'),
-      h('div', h('strong', `${level}: ${check}`), h('p', message), fix && h('p', fix), intent !== clusterPath(status.cluster) && h('p.intents', 'Needed by the ', intentLink(intent)))));
+      h('div', h('strong', `${level}: ${check}`), h('p', message), fix && h('p', fix), intent !== clusterPath(status.cluster) && h('p.intents', 'Required by the ', intentLink(intent)))));
   }
-  for (const problem of status.problems) add('refused', 'An intent could not be carried out', problem.message, [problem.intent]);
+  for (const problem of status.problems) add('refused', 'Configuration could not be generated for an intent', problem.message, [problem.intent]);
   for (const warning of status.warnings) add('warned', 'Warning', warning.message, [warning.intent]);
   return found;
 }
@@ -57,7 +57,7 @@ function originsOfNamed(items, named) {
   return object ? originsOf(object) : [];
 }
 
-/** Shows how far each kind of object is. Kinds without objects matter only while they are not in sync. */
+/** Shows the delivery state of each kind. A kind without objects is listed only while it is out of sync. */
 function delivery(status, items) {
   const present = new Set(items.map(({ kind }) => kind));
   const order = ['Rejected', 'Pending', 'Sent', 'Unverified', 'InSync'];
@@ -67,21 +67,21 @@ function delivery(status, items) {
     h('th', { scope: 'row' }, kindOf(type.type)), h('td', badge(type.state)),
     h('td', type.sent ? ago(type.sent.at) : h('span.faint', 'not sent')), h('td', type.acknowledged ? ago(type.acknowledged.at) : h('span.faint', 'not yet'))));
   if (status.installer) {
-    rows.push(h('tr', h('th', { scope: 'row' }, 'Bundle, by the installer'), h('td', badge(status.installer.state)), h('td', '–'), h('td', ago(status.installer.at))));
+    rows.push(h('tr', h('th', { scope: 'row' }, 'Bundle (installer)'), h('td', badge(status.installer.state)), h('td', '–'), h('td', ago(status.installer.at))));
   }
-  const reason = { Quarantined: 'it is quarantined', Retired: 'it is retired' }[status.sync.state] ?? 'no intent concerns it';
-  return rows.length ? table('Delivery by kind', ['Kind', 'State', 'Sent', 'Acknowledged'], rows) : h('p.faint', `Nothing is sent to this edge: ${reason}.`);
+  const reason = { Quarantined: 'it is quarantined', Retired: 'it is retired' }[status.sync.state] ?? 'no intent applies to it';
+  return rows.length ? table('Delivery by kind', ['Kind', 'State', 'Sent', 'Acknowledged'], rows) : h('p.faint', `Nothing is sent to this cluster: ${reason}.`);
 }
 
 function facts(status, cluster) {
   const { spec, metadata } = cluster;
   const connection = status.connections[0];
   const pairs = [
-    ['Place', [spec.region, spec.zone].filter(Boolean).join(' · ')],
+    ['Location', [spec.region, spec.zone].filter(Boolean).join(' · ')],
     ['Network', spec.network],
     ['Labels', Object.entries(metadata.labels ?? {}).map((pair) => h('code.tag', pair.join('=')))],
     [status.connectivity === 'Disconnected' ? 'Disconnected since' : 'Connected', status.since && ago(status.since)],
-    ['From', connection?.address && `${connection.address}${connection.member ? ` to ${connection.member}` : ''}`],
+    ['Connection', connection?.address && `${connection.address}${connection.member ? ` to ${connection.member}` : ''}`],
     ['Data plane', status.agent?.dataPlane ?? spec.dataPlane],
     ['Istio', status.agent?.istiods.map(({ version }) => version).join(', ') || spec.istio?.version],
   ];
@@ -89,58 +89,58 @@ function facts(status, cluster) {
 }
 
 function agentPanel(agent) {
-  const usage = agent.istiods.length ? `The istiods use ${count(agent.used)} of ${count(agent.objects, 'object')}.` : 'No istiod has told it which objects it uses.';
-  return panel('Agent', h('p', `Release ${agent.version}, reported `, ago(agent.at), `. ${usage}`),
-    agent.istiods.length > 0 && table('Istiods', ['Istiod', 'Release', 'Proxies that are up to date'], agent.istiods.map((istiod) => h('tr',
+  const usage = agent.istiods.length ? `The istiods use ${count(agent.used)} of ${count(agent.objects, 'object')}.` : 'No istiod has reported which objects it uses.';
+  return panel('Agent', h('p', `Version ${agent.version}, last reported `, ago(agent.at), `. ${usage}`),
+    agent.istiods.length > 0 && table('Istiods', ['Istiod', 'Version', 'Synced proxies'], agent.istiods.map((istiod) => h('tr',
       h('th', { scope: 'row' }, istiod.name), h('td', istiod.version), h('td', `${count(istiod.syncedProxies)} of ${count(istiod.proxies)}`)))));
 }
 
-/** Returns why an object is not in use, or null. */
-function complaintAbout(object, status) {
+/** Returns the reason why the cluster doesn't use an object, or null. */
+function whyUnused(object, status) {
   const unused = status.agent?.unused.find((named) => isSame(object, named));
   const failed = status.installer?.objects.find((named) => isSame(object, named));
   return unused?.message ?? failed?.message ?? null;
 }
 
-const longestList = 200;
+const maxListed = 200;
 
-/** Returns the revision whose objects an edge has instead of the current ones, or 0 if it has those or nobody knows. */
+/** Returns the revision that a cluster is still running, or 0 if the cluster is up to date or its revision is unknown. */
 const earlierRevision = ({ pending }) => (pending && !pending.message ? pending.confirmedRevision : 0);
 
-/** Lists the changes that an edge has not confirmed. */
+/** Lists the changes that a cluster has not acknowledged. */
 const pendingPanel = ({ calls = [], tooManyCalls, intents }) => panel('Pending changes',
-  calls.length > 0 && h('p.faint', 'Once the edge has the changes:'),
-  callList(calls.slice(0, longestList)), (tooManyCalls || calls.length > longestList) && h('p.faint', 'There are too many calls to list them all.'),
-  h('p.intents', 'The edge lacks changes to the ', intents.map((path, i) => [i > 0 && ', ', intentLink(path)])));
+  calls.length > 0 && h('p.faint', 'After the cluster applies these changes:'),
+  callList(calls.slice(0, maxListed)), (tooManyCalls || calls.length > maxListed) && h('p.faint', 'There are too many calls to list them all.'),
+  h('p.intents', 'The cluster has not acknowledged changes to the ', intents.map((path, i) => [i > 0 && ', ', intentLink(path)])));
 
-/** Says which objects the list has, unless the edge has confirmed the current ones. */
+/** Explains which revision the object list shows, if the cluster is behind. */
 function objectsNote({ pending }) {
   if (!pending) return null;
   return h('p.notice.warned', icon('warning'), h('span', pending.message
-    ? `These are the objects that the edge should have, because ${pending.message}.`
-    : `These are the objects of revision ${pending.confirmedRevision}, the last one that the edge has confirmed.`));
+    ? `These are the objects that the cluster should have, because ${pending.message}.`
+    : `These are the objects of revision ${pending.confirmedRevision}, the last one that the cluster has acknowledged.`));
 }
 
 function objectList(items, status, text) {
   const words = text.toLowerCase().split(/\s+/).filter(Boolean);
-  const found = items.map((object) => ({ object, complaint: complaintAbout(object, status) }))
+  const found = items.map((object) => ({ object, problem: whyUnused(object, status) }))
     .filter(({ object }) => words.every((word) => `${object.kind} ${object.metadata.namespace ?? ''}/${object.metadata.name}`.toLowerCase().includes(word)))
-    .sort((a, b) => Boolean(b.complaint) - Boolean(a.complaint));
+    .sort((a, b) => Boolean(b.problem) - Boolean(a.problem));
   return [
-    h('ul.objects', found.slice(0, longestList).map(({ object, complaint }) => {
+    h('ul.objects', found.slice(0, maxListed).map(({ object, problem }) => {
       const content = h('div');
-      const details = h('details', h('summary', h('b', object.kind), h('span.name', [object.metadata.namespace, object.metadata.name].filter(Boolean).join('/')), complaint && badge('Rejected')), content);
+      const details = h('details', h('summary', h('b', object.kind), h('span.name', [object.metadata.namespace, object.metadata.name].filter(Boolean).join('/')), problem && badge('Rejected')), content);
       details.addEventListener('toggle', () => {
-        if (details.open && !content.firstChild) fill(content, complaint && h('p', complaint), originsOf(object).length > 0 && listIntents(originsOf(object)), h('pre', { tabindex: 0 }, toYAML(object)));
+        if (details.open && !content.firstChild) fill(content, problem && h('p', problem), originsOf(object).length > 0 && listIntents(originsOf(object)), h('pre', { tabindex: 0 }, toYAML(object)));
       });
       return h('li', details);
     })),
-    found.length > longestList && h('p.faint', `The first ${longestList} of ${count(found.length)} are shown: search for the others.`),
-    !found.length && h('p.faint', 'There is none.'),
+    found.length > maxListed && h('p.faint', `Only the first ${maxListed} of ${count(found.length)} objects are shown. Search to find the others.`),
+    !found.length && h('p.faint', 'No objects found.'),
   ];
 }
 
-/** Returns a part that asks the server when the user opens it. */
+/** Returns a collapsed section that loads its content when the user expands it. */
 function onDemand(summary, path, signal, show) {
   const content = h('div');
   const details = h('details', h('summary', summary), content);
@@ -154,21 +154,21 @@ function describeOutage({ services, calls }) {
   return callList([
     ...services.map(({ clusters, text }) => ({ text, effect: clusters.length ? 'possible' : 'impossible' })),
     ...calls.map(({ effect, text }) => ({ text, effect: { stay: 'possible', failOver: 'different' }[effect] ?? 'impossible' })),
-  ]) || h('p.faint', 'No service runs on this edge.');
+  ]) || h('p.faint', 'No service runs on this cluster.');
 }
 
-/** Shows one revision of an edge, with its changes there. */
+/** Shows one revision in a cluster's history. It expands to the changes on that cluster. */
 function revisionItem(name, { revision, at, objects }, earlier, signal) {
   const summary = [ago(at), h('span.faint', `revision ${revision}, ${count(objects, 'object')}`)];
   if (!earlier) return h('li.first', summary);
-  return h('li', onDemand(summary, `/v2/diff?cluster=${name}&from=${revision - 1}&to=${revision}`, signal,
+  return h('li', onDemand(summary, `/v2/diff?cluster=${qualifiedName(name)}&from=${revision - 1}&to=${revision}`, signal,
     ({ traffic, clusters }) => [callList(traffic), clusters.map((cluster) => Object.assign(clusterPlan(cluster), { open: true }))]));
 }
 
 export async function render({ main, rest, signal }) {
-  const name = rest.join('/');
+  const name = shortName(rest.join('/'));
   const path = clusterPath(name);
-  const head = h('header.edge-head');
+  const head = h('header.page-head');
   const wrong = h('div');
   const left = h('div');
   const agent = h('div');
@@ -176,15 +176,15 @@ export async function render({ main, rest, signal }) {
   const objects = h('div');
   const search = h('input', { type: 'search', 'aria-label': 'Search objects', placeholder: 'Kind or name' });
   const changes = panel('History', h('div', 'Loading…'));
-  const outage = panel('Outage', onDemand('Show the impact of losing this edge', `${path}/outage`, signal, describeOutage));
-  fill(main, h('div.edge', head, wrong, h('div.columns', h('div', left, pending, panel('Objects', search, objects)), h('div', agent, outage, changes))));
+  const outage = panel('Outage', onDemand('Show the impact of losing this cluster', `${path}/outage`, signal, describeOutage));
+  fill(main, h('div', head, wrong, h('div.columns', h('div', left, pending, panel('Objects', search, objects)), h('div', agent, outage, changes))));
 
   let status;
   let cluster;
   let bundle = { items: [], etag: '' };
-  let confirmed = { items: [], revision: 0 }; // of an edge that is behind
+  let acknowledged = { items: [], revision: 0 }; // the acknowledged objects, if the cluster is behind
   const showObjects = () => {
-    const shown = earlierRevision(status) ? confirmed : bundle;
+    const shown = earlierRevision(status) ? acknowledged : bundle;
     fill(objects, shown.error ? h('p.faint', shown.error) : [objectsNote(status), objectList(shown.items, status, search.value)]);
   };
   search.addEventListener('input', showObjects);
@@ -200,17 +200,17 @@ export async function render({ main, rest, signal }) {
     }
     await loadHistory();
   };
-  const loadConfirmed = async () => {
+  const loadAcknowledged = async () => {
     const revision = earlierRevision(status);
-    if (!revision || revision === confirmed.revision) return;
-    confirmed = await get(`${path}/bundle?revision=${revision}`, signal)
+    if (!revision || revision === acknowledged.revision) return;
+    acknowledged = await get(`${path}/bundle?revision=${revision}`, signal)
       .then(({ items }) => ({ items, revision }), (error) => ({ error: `The objects can't be shown: ${error.message}.` }));
   };
   const loadHistory = async () => {
     const list = changes.lastElementChild;
     try {
       const revisions = await get(`${path}/bundle/revisions?limit=20`, signal);
-      fill(list, revisions.length ? h('ol.history', revisions.map((revision, i) => revisionItem(name, revision, revisions[i + 1], signal))) : 'Nothing is known of earlier configurations.');
+      fill(list, revisions.length ? h('ol.history', revisions.map((revision, i) => revisionItem(name, revision, revisions[i + 1], signal))) : 'No earlier configurations are recorded.');
     } catch (error) {
       fill(list, `Earlier configurations can't be shown: ${error.message}.`);
     }
@@ -227,8 +227,8 @@ export async function render({ main, rest, signal }) {
     do {
       isOutdated = false;
       [status, cluster] = await Promise.all([get(operationPath('status', path), signal), get(path, signal)]);
-      await Promise.all([loadBundle(), loadConfirmed()]);
-      fill(head, h('p.links', h('a', { href: '/ui/' }, 'Fleet'), h('a', { href: `/ui/services?cluster=${name}` }, 'Services')), h('h1', name, badges(status)),
+      await Promise.all([loadBundle(), loadAcknowledged()]);
+      fill(head, h('p.links', h('a', { href: '/ui/' }, 'Fleet'), h('a', { href: `/ui/graph?cluster=${name}` }, 'Call graph')), h('h1', name, badges(status)),
         messageOf(status) && h('p.summary', sentence(messageOf(status))), cluster.metadata.description && h('p.summary', cluster.metadata.description), facts(status, cluster));
       const found = findings(status, bundle.items);
       fill(wrong, found.length > 0 && h('ul.findings', { 'aria-label': 'Problems' }, found));
@@ -244,7 +244,7 @@ export async function render({ main, rest, signal }) {
   let { revision } = fleet;
   const followState = () => {
     const current = fleet.clusters.get(name);
-    if (current === seen && (revision === fleet.revision || current?.sync.state === 'InSync')) return; // an edge that is away keeps its state while it falls behind
+    if (current === seen && (revision === fleet.revision || current?.sync.state === 'InSync')) return; // a disconnected cluster falls behind without changing its state
     seen = current;
     ({ revision } = fleet);
     load().catch((error) => { isLoading = false; if (!signal.aborted) fill(wrong, failure(error)); });

@@ -1,0 +1,31 @@
+// Cluster names and links. The console omits the default provider, so edge/shop-1 is shown as shop-1.
+
+import { count, h } from './dom.js';
+
+export const defaultProvider = 'edge';
+
+/** Returns the name to display for a cluster. The name may or may not include the default provider. */
+export const shortName = (cluster) => (cluster.startsWith(`${defaultProvider}/`) ? cluster.slice(defaultProvider.length + 1) : cluster);
+
+/** Returns a cluster's name as provider/name. */
+export const qualifiedName = (cluster) => (cluster.includes('/') ? cluster : `${defaultProvider}/${cluster}`);
+
+export const providerOf = (cluster) => qualifiedName(cluster).split('/')[0];
+
+/** Returns the REST path of a cluster. */
+export function clusterPath(cluster) {
+  const [provider, name] = qualifiedName(cluster).split('/');
+  return `/v2/cluster-providers/${encodeURIComponent(provider)}/clusters/${encodeURIComponent(name)}`;
+}
+
+export const clusterURL = (cluster) => `/ui/clusters/${shortName(cluster)}`;
+
+export const clusterLink = (cluster) => h('a', { href: clusterURL(cluster) }, shortName(cluster));
+
+const maxLinks = 100;
+
+/** Returns a collapsed element that expands to links to the first clusters of a cluster group. */
+export function clusterGroup({ clusters }, summary) {
+  return h('details.more', h('summary', summary), h('p.links.members', clusters.slice(0, maxLinks).map(clusterLink)),
+    clusters.length > maxLinks && h('p.faint', `and ${count(clusters.length - maxLinks)} more. To list them all, search the Fleet page by label.`));
+}
