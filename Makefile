@@ -200,7 +200,7 @@ test-console: build build-istiod install-chromium ## Test the web console in a r
 screenshots: build install-chromium ## Take the pictures of the web console in docs again. All others are in bin/screenshots.
 	mkdir -p $(BIN)/screenshots
 	export TEST_SCREENSHOTS=$(BIN)/screenshots && $(TEST_SYSTEM) $(MANUAL) -count=1 -run '^TestScreenshots$$' ./console
-	for page in fleet services rollout; do cp $(BIN)/screenshots/$$page-1400-light.webp docs/images/console-$$page.webp; done
+	for page in fleet graph rollout; do cp $(BIN)/screenshots/$$page-1360-light.webp docs/images/console-$$page.webp; done
 
 .PHONY: test-contract
 test-contract: build ## Test the OpenAPI document with a generated client and Schemathesis. This needs Python 3.11 or later.
